@@ -13,7 +13,7 @@ void view_set_job(View *v, const Work *w) {
         v->job.vendor_cluster_id = w->roster.cluster_id;
         v->job.leaving = old ? old->member_id : 0;
         v->job.move_data_aside = w->request->move_data_aside;
-        v->job.options = &w->request->options;
+        v->job.request = request_to_command(w->request, /* extra= */ NULL);
         v->job.force = w->request->force;
         w->lookup.hooks->describe_job(w, v);
 }

@@ -60,19 +60,19 @@ Request *request_free(Request *request) {
         return NULL;
 }
 
-static JobCommand repeat_request(const Request *request, const char *extra) {
+JobCommand request_to_command(const Request *request, const char *extra) {
         return (JobCommand){ request->kind->name, request->options,
                              request->kind->nodes_max > 0 ? request->named : NULL, extra };
 }
 
 char *request_command(const Request *request, const char *extra) {
-        const JobCommand command = repeat_request(request, extra);
+        const JobCommand command = request_to_command(request, extra);
 
         return job_command(&command);
 }
 
 Advice *advise_option(const Request *request, const char *host, const char *extra, const char *purpose) {
-        const JobCommand command = repeat_request(request, extra);
+        const JobCommand command = request_to_command(request, extra);
 
         return advise_job(host, purpose, &command);
 }

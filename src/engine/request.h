@@ -29,6 +29,9 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)
 
+/* The result borrows from the request. `extra` is as in JobCommand. */
+JobCommand request_to_command(const Request *request, const char *extra);
+
 /* Returns the command that requests this job again. `extra` is as in JobCommand. Caller frees. */
 char *request_command(const Request *request, const char *extra);
 

@@ -6,6 +6,7 @@
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/installer-run.h"
+#include "installation.h"
 #include "site-facts.h"
 
 static int check_configured_dir(const char *dir, Error **reterr) {
@@ -19,7 +20,7 @@ static int check_configured_dir(const char *dir, Error **reterr) {
 }
 
 static void inspect_setting(View *v) {
-        _cleanup_free_ char *dir = installer_configured_dir();
+        _cleanup_free_ char *dir = installer_configured_dir(), *other = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
@@ -30,6 +31,9 @@ static void inspect_setting(View *v) {
         if (r >= 0)
                 return;
 
+        other = find_installer_dir();
+        if (other && check_configured_dir(other, NULL) >= 0)
+                v->installer.instead = pool_take(&v->pool, TAKE_PTR(other));
         v->installer.denied = r == -EACCES;
         v->installer.unusable = pool_take(&v->pool, error_copy(CAUSE(why, r)));
 }

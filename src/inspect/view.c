@@ -3,6 +3,7 @@
 #include "view.h"
 
 #include "alarm-text.h"
+#include "basic/advice.h"
 #include "basic/names.h"
 
 #define LINKED_VOTERS_MAX 16U /* the subsets of so many voters are tried */
@@ -379,4 +380,16 @@ static const char *address_of_member(uint64_t id, const void *userdata) {
 Error *view_explain_alarms(const View *v, bool by_address) {
         return alarms_explain(&v->cluster.alarms, v->cluster.revision, by_address ? address_of_member : name_of_member,
                               v);
+}
+
+Advice *view_advise_option(const View *v, const char *option, const char *purpose) {
+        JobCommand command = v->job.request;
+
+        if (!command.verb)
+                return advise_text("%s, use --%s", purpose, option);
+
+        command.extra = option;
+        return advise_job(/* host= */ NULL,
+                          command.options.installer_dir ? PURPOSE("%s (this may stop Deephaven)", purpose) : purpose,
+                          &command);
 }

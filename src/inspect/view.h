@@ -187,6 +187,7 @@ typedef struct View {
         SiteFacts site; /* borrows from that run if it is unfinished */
         struct {
                 const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
+                const char *instead;   /* a usable directory of the installed version, or NULL */
                 bool denied;           /* root may not look at it, though its owner may */
                 const char *cnf_fault; /* why the installer's next run would fail, or NULL */
                 SiteFacts site;        /* describes the directory that has this fault */
@@ -200,7 +201,7 @@ typedef struct View {
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside, force;
-                const JobOptions *options;   /* for suggested commands; may be NULL */
+                JobCommand request;          /* for suggested commands; it has no verb without a job */
                 bool begins;                 /* the view is that of the job's examination */
                 bool before_installer;       /* the vendor's installer is still to run */
                 bool after_installer;        /* it has run, and has to have brought what the new nodes lacked */
@@ -254,6 +255,9 @@ static inline const char *member_address(const ViewMember *m) {
 }
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
+
+/* Advises repeating the job's request with one more option. A check serves several verbs, so it names only the option. */
+Advice *view_advise_option(const View *v, const char *option, const char *purpose) _must_check_;
 
 /* Returns whether this host knows that its member has left the cluster. */
 static inline bool view_is_of_former_member(const View *v) {

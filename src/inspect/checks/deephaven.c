@@ -89,7 +89,8 @@ void check_installer_dir(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "Directory= in [install] cannot be used: %s", e->view->installer.unusable);
-        finding_command(f, NULL, "dhetcd config", advise_text("shows the file with that setting"));
+        finding_command(f, NULL, "dhetcd setup --installer-dir=%s", SHELL_QUOTED(e->view->installer.instead ?: "DIR"),
+                        advise_text("with the directory of the current installer"));
 }
 
 void check_installer_dir_unknown(Examiner *e, const ViewHost *h) {

@@ -98,7 +98,7 @@ static Advice *advise_installer(const View *v) {
                 if (h->role == ROLE_JOINING)
                         strv_append(&nodes, h->address);
 
-        JobCommand grow = { "grow", v->job.options ? *v->job.options : (JobOptions){}, nodes };
+        JobCommand grow = { "grow", v->job.request.options, nodes };
 
         grow.options.installer_dir = v->installer_dir ?: "INSTALLER-FOLDER";
         return advice_join(
