@@ -14,6 +14,8 @@ dhetcd-doctor - find and fix problems in the etcd cluster
 command that fixes it, and the host on which to run that. An _error_ means that something does not work. A _warning_
 means that something is likely to stop working, or could not be checked. A _note_ is for information.
 
+On a former member, the doctor does not check the cluster. It reports only a split, and what that host has left unfinished.
+
 To run the doctor every hour, see *dhetcd-monitor*(8).
 
 # OPTIONS

@@ -433,9 +433,15 @@ static const struct {
         { "voter-silent",
           "10.0.0.2",
           "timed out",
-          "dhetcd remove 10.0.0.2 ",
+          "systemctl start dh-etcd.service # if that host is off",
           false,
           { { M "health", "'no answer'" }, { M "error", "'timed out'" }, { "hosts.1.facts", "null" } } },
+        { "data-damaged",
+          "10.0.0.2",
+          "invalid database",
+          "systemctl stop dh-etcd.service # Then",
+          false,
+          { FAILED("panic: invalid database"), { F "unit.active_state", "'activating'" } } },
         { "version-mixed", "10.0.0.2", "3.5.29", "install the same", false, { { M "version", "'3.5.29'" } } },
         { "version-hazard",
           NULL,
@@ -1436,6 +1442,7 @@ static void test_installer_and_etcd(void **state) {
                   MOMENT_PREFLIGHT,
                   { { "hosts.1.role", role }, { S "etcd", "{'no_program':true,'has_usual':true}" } } },
                 { "installer-dir", "cannot be used: gone", MOMENT_DOCTOR, { { "installer_unusable", "'gone'" } } },
+                { "installer-dir", "setup --installer-dir=", MOMENT_DOCTOR, { { "installer_unusable", "'older'" } } },
                 { "not-checked",
                   "the installer's directory",
                   MOMENT_DOCTOR,
@@ -1448,6 +1455,32 @@ static void test_installer_and_etcd(void **state) {
 
                 assert_refusal(i, said, rows[i].words);
         }
+}
+
+static void test_own_member_is_replaced_elsewhere(void **state) {
+        static const Change set[CHANGES_MAX] = { { "members.0.health", "'no answer'" } };
+        _cleanup_free_ char *said = messages_of("voter-silent", MOMENT_PREFLIGHT, set);
+
+        assert_non_null(strstr(said, "on 10.0.0.2: dhetcd replace 10.0.0.1 NEW"));
+        assert_non_null(strstr(said, "on 10.0.0.2: dhetcd remove 10.0.0.1"));
+}
+
+static void test_refusal_repeats_the_request(void **state) {
+        static const Change set[CHANGES_MAX] = { { NEW "unit", "{'active_state':'activating'}" },
+                                                 { NEW "data_directories", "{'c12345678':{'state':'in-use'}}" } };
+        _cleanup_json_ json_t *facts = view_of_job(MOMENT_PREFLIGHT, set);
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_strv_ char **commands = NULL;
+        _cleanup_(view_done) View v = {};
+
+        fixture_view(facts, &v);
+        v.job.request = (JobCommand){ "replace", { .old = "10.0.0.3" }, (char *[]){ (char *) "10.0.0.3", NULL } };
+        checks_run(&v, MOMENT_PREFLIGHT, NULL, &findings);
+
+        for (const Finding *f = findings.first; f; f = f->next)
+                hints_list_commands(f->evidence->hints, f->evidence->n_hints, &commands);
+        assert_true(strv_contains(commands, "systemctl stop " DH_ETCD_UNIT));
+        assert_true(strv_contains(commands, "dhetcd replace --move-data-aside 10.0.0.3 10.0.0.3"));
 }
 
 static void test_living_member_is_not_replaced(void **state) {
@@ -2083,7 +2116,9 @@ int main(void) {
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_timer_of_leaving_member),
                 cmocka_unit_test(test_installer_and_etcd),
-                cmocka_unit_test(test_living_member_is_not_replaced),
+                cmocka_unit_test(test_own_member_is_replaced_elsewhere),
+cmocka_unit_test(test_refusal_repeats_the_request),
+cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_running_clients),
                 cmocka_unit_test(test_restart_needed),
                 cmocka_unit_test(test_first_night_after_an_addition),

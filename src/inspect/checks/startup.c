@@ -109,7 +109,7 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
         /* The line may be about another host, and etcd lets no member that has once started join without its data. */
         if (m->health != MEMBER_NOT_STARTED)
                 return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL, "dhetcd cluster",
-                                       advise("Only if that host has another cluster's data",
+                                       advise("Only if that host has another cluster's data, stop its etcd, and run on another member",
                                               "dhetcd replace --move-data-aside %s %s", h->address, h->address));
 
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
@@ -317,16 +317,15 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
         if (unit_is_active(&h->facts))
                 finding_add(e, h->address, NULL, "%s is already running", DH_ETCD_UNIT,
                             advise_on(h->address, "To stop it, run", "systemctl stop %s", DH_ETCD_UNIT));
-        else if (h->facts.data_directory.refused)
+
+        if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s",
                             host_facts_problem(&h->facts, h->address, h->facts.data_directory.refused));
         else if (streq(place.state, "in-use") && !e->view->job.move_data_aside && !host_may_have_newer_data(e->view, h))
                 finding_add(e, h->address, NULL, "the data directory %s/%s is not empty, so etcd would not join",
                             DH_ETCD_DATA_PARENT, id,
-                            advise("Check that directory. To move it aside and add the node, run",
-                                   "dhetcd add --move-data-aside %s", h->address),
-                            advise_text("To add several nodes or to include the installer, give that option to grow or "
-                                        "schedule instead"));
+                            view_advise_option(e->view, "move-data-aside", "Check that directory. To move it aside"),
+                            e->view->job.id ? NULL : advise_text("A schedule accepts the same option"));
 }
 
 /* An etcd that runs beside a member, or leaves the ports free, has ports of its own. */
