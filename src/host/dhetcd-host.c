@@ -14,7 +14,6 @@
 #include "disk/own-address.h"
 #include "host/connections/accept-probe.h"
 #include "host/connections/closer.h"
-#include "host/methods/try-connect.h"
 #include "host/scripts/script.h"
 #include "protocol/method-files.h"
 #include "put-back.h"
@@ -116,8 +115,6 @@ int main(int argc, char *argv[]) {
 
         if (argc >= 4 && streq(argv[1], "exec"))
                 return script_exec(argv[2], argv + 3);
-        if (argc >= 2 && streq(argv[1], "connect"))
-                return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 4 && streq(argv[1], "accepts"))
                 return accept_probe_main(argv[2], argv[3]);
         if (argc == 7 && streq(argv[1], "close"))
@@ -130,7 +127,6 @@ int main(int argc, char *argv[]) {
         if (argc != 2 && !is_unit) {
                 fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
                                 "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
-                                "       dhetcd-host connect [https://ADDRESS:PORT]...\n"
                                 "       dhetcd-host close UID URLS JOB STEP HOST\n"
                                 "       dhetcd-host defrag check|run DATA-DIR PROGRAM\n"
                                 "       dhetcd-host put-back JOB STEP\n"

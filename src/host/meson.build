@@ -70,7 +70,6 @@ host_sources = files(
   'methods/snapshot.c',
   'methods/start-processes.c',
   'methods/survey.c',
-  'methods/try-connect.c',
   'methods/try-logins.c',
   'methods/try-member.c',
   'methods/undo.c',

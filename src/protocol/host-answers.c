@@ -38,9 +38,6 @@ DEFINE_RECORD(ChangesAnswer, changes_answer,
 DEFINE_RECORD(ScriptOutputAnswer, script_output_answer,
         FIELD(lines, .required = true));
 
-DEFINE_RECORD(TryConnectAnswer, try_connect_answer,
-        FIELD(results, .required = true));
-
 DEFINE_RECORD(SettingsAnswer, settings_answer,
         FIELD(values, .required = true),
         FIELD(files, .required = true));

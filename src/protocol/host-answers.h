@@ -62,12 +62,6 @@ typedef struct ScriptOutputAnswer {
 } ScriptOutputAnswer;
 DECLARE_RECORD(ScriptOutputAnswer, script_output_answer);
 
-typedef struct TryConnectAnswer {
-        Pool *pool;
-        char *const *results; /* for each URL: "connected", "refused", or the error */
-} TryConnectAnswer;
-DECLARE_RECORD(TryConnectAnswer, try_connect_answer);
-
 /* The settings of config.yaml that all members share. The files that they name may be secrets. */
 typedef struct SettingsAnswer {
         Pool *pool;

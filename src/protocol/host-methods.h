@@ -29,7 +29,6 @@ typedef enum MethodFlags {
         X(ReadHistory, read_history, METHOD_INSPECTS)                                                                  \
         X(WriteHistory, write_history, METHOD_LARGE)                                                                   \
         X(NoteHistory, note_history, 0)                                                                                \
-        X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Deliver, deliver, METHOD_LOCKED | METHOD_LARGE)
 
 /* What dhetcdd does itself with a part of a file: NAME(s request, ay bytes) → (s answer, ay bytes). */
@@ -50,7 +49,6 @@ typedef enum MethodFlags {
         X(ReadDatabase, read_database, 0)                                                                              \
         X(ScriptOutput, script_output, 0)                                                                              \
         X(AdminUser, admin_user, METHOD_ADMIN | METHOD_TELLS_ADMIN)                                                    \
-        X(TryConnect, try_connect, 0)                                                                                  \
         X(Survey, survey, 0)                                                                                           \
         X(DescribeDeephaven, describe_deephaven, 0)                                                                    \
         X(StartProcesses, start_processes, 0)                                                                          \

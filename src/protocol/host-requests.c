@@ -63,18 +63,13 @@ DEFINE_RECORD(NoteHistoryRequest, note_history_request,
 
 DEFINE_RECORD(DeliverRequest, deliver_request,
         FIELD(package),
-        FIELD(digest),
-        FIELD(backup),
-        FIELD(offset));
+        FIELD(digest));
 
 DEFINE_RECORD(DescribeRequest, describe_request,
         FIELD(after_undo, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(ScriptOutputRequest, script_output_request,
         FIELD(script));
-
-DEFINE_RECORD(TryConnectRequest, try_connect_request,
-        FIELD(urls));
 
 DEFINE_RECORD(SurveyRequest, survey_request,
         FIELD_LIST(peers, survey_peer, .empty = EMPTY_OMIT),
@@ -140,7 +135,6 @@ DEFINE_RECORD(ConfigureRequest, configure_request,
         FIELD(values),
         FIELD(peer_trust),
         FIELD(client_trust),
-        FIELD(trust),
         FIELD(clients, .empty = EMPTY_OMIT),
         FIELD(without),
         FIELD(renew, .empty = EMPTY_OMIT),
@@ -155,9 +149,6 @@ DEFINE_RECORD(EnableRequest, enable_request,
 DEFINE_RECORD(PrepareDataDirectoryRequest, prepare_data_directory_request,
         FIELD(move_aside, .empty = EMPTY_OMIT),
         FIELD(joins, .empty = EMPTY_OMIT));
-
-DEFINE_RECORD(FillDataDirectoryRequest, fill_data_directory_request,
-        FIELD(snapshot));
 
 DEFINE_RECORD(DefragmentRequest, defragment_request,
         FIELD(check, .empty = EMPTY_OMIT));

@@ -100,12 +100,10 @@ typedef struct NoteHistoryRequest {
         bool wake;    /* it is started, unless it runs */
 } NoteHistoryRequest;
 
-/* A package or, from dhetcd 1.1, a part of a backup, as Base64. */
+/* A package, as Base64. */
 typedef struct DeliverRequest {
         Pool *pool;
         const char *package, *digest;
-        const char *backup;
-        int64_t offset;
 } DeliverRequest;
 
 /* ---- questions ---- */
@@ -119,11 +117,6 @@ typedef struct ScriptOutputRequest {
         Pool *pool;
         const char *script; /* generate, unpackage-server, unpackage-client or enable */
 } ScriptOutputRequest;
-
-typedef struct TryConnectRequest {
-        Pool *pool;
-        char *const *urls;
-} TryConnectRequest;
 
 /* Each argument is optional, and asks for the member of a SurveyAnswer with the same name. */
 typedef struct SurveyRequest {
@@ -203,7 +196,6 @@ typedef struct ConfigureRequest {
 
         const char *peer_trust;   /* PEM, for the file with which the member verifies its peers */
         const char *client_trust; /* the same for client certificates */
-        const char *trust;        /* of dhetcd 1.0: for both */
 
         const MembershipRecord *membership; /* the client folders and the package follow it */
         char *const *clients;               /* the members' addresses, if a delivered package replaces the host's own */
@@ -229,12 +221,6 @@ typedef struct PrepareDataDirectoryRequest {
         bool move_aside; /* a directory that has data is moved aside instead of refused */
         bool joins;      /* the host is a new node, so the data of a side of a split is refused in any case */
 } PrepareDataDirectoryRequest;
-
-/* Fills the data directory with a copy of the data that this step has moved aside. */
-typedef struct FillDataDirectoryRequest {
-        Pool *pool;
-        const char *snapshot; /* of dhetcd 1.0: instead restores the backup of this job, as a cluster of one member */
-} FillDataDirectoryRequest;
 
 typedef struct DefragmentRequest {
         Pool *pool;
@@ -327,7 +313,6 @@ typedef struct FetchCopyRequest {
         X(Configure, configure)                                                                                        \
         X(Enable, enable)                                                                                              \
         X(PrepareDataDirectory, prepare_data_directory)                                                                \
-        X(FillDataDirectory, fill_data_directory)                                                                      \
         X(Defragment, defragment)                                                                                      \
         X(Renew, renew)                                                                                                \
         X(Restore, restore)                                                                                            \
@@ -344,7 +329,6 @@ typedef struct FetchCopyRequest {
         X(Deliver, deliver)                                                                                            \
         X(Describe, describe)                                                                                          \
         X(ScriptOutput, script_output)                                                                                 \
-        X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \
         X(StartProcesses, start_processes)                                                                             \
         X(ManageBackups, manage_backups)                                                                               \

@@ -291,6 +291,10 @@ int host_try_start(HostClient *h, uint64_t timeout, TrialAnswer *ret, Error **re
                    timeout + 5 * USEC_PER_SEC, trial_answer_type(), ret, reterr);
 }
 
+int host_fill_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, Error **reterr) {
+        return change(h, HOST_METHOD(FillDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
+}
+
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, Error **reterr) {
         return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
 }

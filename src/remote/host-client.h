@@ -117,9 +117,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * *kept, and so are the copies of displaced files (protocol/displaced.h). */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, Error **reterr) _must_check_;
 
-/* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL.
- * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
- * why it cannot be reached. */
+/* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL. */
 int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret,
                 Error **reterr) _must_check_;
 
@@ -159,6 +157,10 @@ HOST_CHANGE_REQUESTS(DECLARE)
 /* host_renew() with its answer, which the caller frees. */
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
                       RenewAnswer *ret, Error **reterr) _must_check_;
+
+/* Fills the data directory with a copy of the data that this step has moved aside. */
+int host_fill_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,
+                             Error **reterr) _must_check_;
 
 int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
                     TrialAnswer *ret, Error **reterr) _must_check_;

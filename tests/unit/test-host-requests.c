@@ -41,13 +41,12 @@ static void test_a_membership_stands_in_the_request(void **state) {
         assert_true(got.membership->members && got.membership->certificates_known);
 }
 
-static void test_a_request_of_1_0(void **state) {
-        _cleanup_json_ json_t *json = parse("{\"job\":\"0123abcd\",\"trust\":\"PEM\",\"clients\":[\"10.0.0.1\"],"
+static void test_unknown_argument_is_ignored(void **state) {
+        _cleanup_json_ json_t *json = parse("{\"job\":\"0123abcd\",\"clients\":[\"10.0.0.1\"],"
                                             "\"check\":false,\"made\":null,\"of_a_later_release\":1}");
         _cleanup_(configure_request_done) ConfigureRequest got = {};
 
         assert_int_equal(configure_request_read(json, &got, NULL), 0);
-        assert_string_equal(got.trust, "PEM");
         assert_int_equal(strv_length(got.clients), 1);
         assert_false(got.check);
         assert_null(got.made);
@@ -61,7 +60,7 @@ static void test_wrong_types_are_refused(void **state) {
                 { "Configure", "{\"values\":[]}", "an argument of Configure is invalid: \"values\" is not an object" },
                 { "Generate", "{\"servers\":{}}", "an argument of Generate is invalid: \"servers\" is not an array" },
                 { "Unpack", "{\"number\":2}", "an argument of Unpack is invalid: \"number\" is not a string" },
-                { "Deliver", "{\"offset\":-1}", "an argument of Deliver is invalid: \"offset\" is negative" },
+                { "Restore", "{\"bump\":-1}", "an argument of Restore is invalid: \"bump\" is negative" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
@@ -92,7 +91,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_what_is_written_is_read),
                 cmocka_unit_test(test_a_membership_stands_in_the_request),
-                cmocka_unit_test(test_a_request_of_1_0),
+                cmocka_unit_test(test_unknown_argument_is_ignored),
                 cmocka_unit_test(test_wrong_types_are_refused),
                 cmocka_unit_test(test_arguments_of_another_method_are_ignored),
                 cmocka_unit_test(test_a_string_that_is_not_utf8),

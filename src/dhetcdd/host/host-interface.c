@@ -8,11 +8,6 @@
 
 #define OPERATIONS_MAX 128U
 
-/* A worker of dhetcd 1.1 announces its calls with Standby. Nothing depends on the announcement. */
-int host_do_standby(HostOperation *op) {
-        return 0;
-}
-
 #define BY_US(name, function, flags) { #name, host_do_##function, flags },
 #define WITH_BYTES(name, function, flags) { #name, host_do_##function, flags, true },
 #define BY_PROCESS(name, function, flags) { #name, NULL, flags },

@@ -10,14 +10,13 @@
 
 static int configure(const Call *c, const Stage *s, Error **reterr) {
         const ConfigureRequest *q = &c->request.configure;
-        const char *peers = q->peer_trust ?: q->trust, *users = q->client_trust ?: q->trust;
         int r;
 
         r = edit_config(s, q->values, reterr);
         if (r < 0)
                 return r;
-        if (peers || users) {
-                r = member_trust_add(s, peers, users, reterr);
+        if (q->peer_trust || q->client_trust) {
+                r = member_trust_add(s, q->peer_trust, q->client_trust, reterr);
                 if (r < 0)
                         return r;
         }

@@ -108,9 +108,10 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
 
         /* The line may be about another host, and etcd lets no member that has once started join without its data. */
         if (m->health != MEMBER_NOT_STARTED)
-                return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL, "dhetcd cluster",
-                                       advise("Only if that host has another cluster's data, stop its etcd, and run on another member",
-                                              "dhetcd replace --move-data-aside %s %s", h->address, h->address));
+                return finding_command(
+                        find_in_journal(e, h, "cluster ID mismatch"), NULL, "dhetcd cluster",
+                        advise("Only if that host has another cluster's data, stop its etcd, and run on another member",
+                               "dhetcd replace --move-data-aside %s %s", h->address, h->address));
 
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
                         "systemctl stop dh-etcd; sed -i 's/^initial-cluster-state:.*/initial-cluster-state: existing/' "

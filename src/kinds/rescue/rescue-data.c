@@ -19,8 +19,7 @@ static int use_copy(Work *w, Host *own, Error **reterr) {
                 return r;
 
         work_progress(w, "copying the data directory");
-        return host_fill_data_directory(own->client, w->job, step_rescue_data.name, &(FillDataDirectoryRequest){},
-                                        FILL_TIMEOUT, reterr);
+        return host_fill_data_directory(own->client, w->job, step_rescue_data.name, FILL_TIMEOUT, reterr);
 }
 
 static int rescue_data_apply(void *world, Error **reterr) {

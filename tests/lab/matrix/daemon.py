@@ -20,8 +20,8 @@ CANCEL = "manager.canceled."  # of a job that waits, while another one is at HEL
 HELD_AT = "run.preflight.before-intent"
 
 # Nothing of an addition comes there; or only a question, which changes nothing: host.Describe and others stand for these.
-ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
-             "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
+ELSEWHERE = ("host.Examine.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
+             "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
              "host.DeliverBackup.", "host.TryUnpack.", "host.TryMember.", "host.PruneData.",
              "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.",
