@@ -49,7 +49,9 @@ class OldData(AnswersCase):
                          [])
 
         # Releases up to 1.6.0 took these fields from the text of an error, which is now shown as it was stored.
-        self.not_compared = AnswersCase.not_compared | {"cause", "causes", "next"}
+        self.errors_are_text = tuple(map(int, release.split("."))) <= (1, 6, 0)
+        if self.errors_are_text:
+            self.not_compared = AnswersCase.not_compared | {"cause", "causes", "next"}
         for question, old in answers.items():
             with self.subTest(question=question):
                 new = self.ask(*question.split())

@@ -53,6 +53,7 @@ class AnswersCase(LabCase):
 
     maxDiff = None
     not_compared = {"joined", "verbatim"}
+    errors_are_text = False  # The commands of such an error are shown only as part of its stored text.
 
     def ok(self, *argv, expect=SUCCEEDED, host="dh1"):
         """Returns all that dhetcd said."""
@@ -92,7 +93,7 @@ class AnswersCase(LabCase):
         services = job.get("deephaven", {}).get("down", [])
         offered = {one.get("command") for one in job["account"] + job["next"] + steps + hints + services}
         for line in old_lines:
-            if line.get("command"):
+            if line.get("command") and not (self.errors_are_text and line["command"] in job["text"]):
                 self.assertIn(line["command"], offered, where)
 
     def listed(self, host="dh1"):
