@@ -150,15 +150,38 @@ static Advice *advise_other_user(const Login *l) {
         return advise_text("If the installer logs in as another user, set DH_SSH_USER in cluster.cnf");
 }
 
+/* Returns the text between two phrases in one of ssh's lines, or NULL. Caller frees. */
+static char *ssh_says_between(const ProgramEnd *end, const char *before, const char *after) {
+        STRV_FOREACH (line, end->lines) {
+                const char *from = strstr(*line, before), *to = from ? strstr(from + strlen(before), after) : NULL;
+
+                if (to)
+                        return xstrndup(from + strlen(before), (size_t) (to - from) - strlen(before));
+        }
+        return NULL;
+}
+
+/* ssh does not offer to replace a key that it knows, so the old one has to be removed first. */
+static Advice *advise_on_host_key(const Login *l, const ProgramEnd *end, const char *owner) {
+        _cleanup_free_ char *name = ssh_says_between(end, "Host key for ", " has changed");
+        _cleanup_free_ char *file = ssh_says_between(end, " key in ", ":");
+
+        if (!name || !file)
+                return advise("To check and accept that host's key, run", "sudo -u %s ssh %s@%s true", owner, l->user,
+                              l->host);
+
+        return advise("That host's key has changed. If you know why, remove the old key, and check the new one",
+                      "sudo -u %s ssh-keygen -R %s -f %s && sudo -u %s ssh %s@%s true",
+                      starts_with(file, "/etc/") ? "root" : owner, name, file, owner, l->user, l->host);
+}
+
 static int explain_login(const Login *l, const ProgramEnd *end, const Error *why, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
         _cleanup_free_ Error *what =
                 error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner, l->user, l->host, why);
 
         if (ssh_says(end, "Host key verification failed"))
-                return fail(reterr, -EKEYREJECTED, "%s", what,
-                            advise("To check and accept that host's key, run", "sudo -u %s ssh %s@%s true", owner,
-                                   l->user, l->host));
+                return fail(reterr, -EKEYREJECTED, "%s", what, advise_on_host_key(l, end, owner));
 
         if (ssh_says(end, "Permission denied") && !program_ssh_agent(l->work, l->installer))
                 return fail(
