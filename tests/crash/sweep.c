@@ -21,9 +21,14 @@
 /* Where this is built with LeakSanitizer. */
 extern int __lsan_do_recoverable_leak_check(void) __attribute__((weak));
 
-/* By default, AddressSanitizer exits with the same status as a program that has run out of memory. */
+/* By default, the sanitizers exit with the same status as a program that has run out of memory. */
 const char *__asan_default_options(void);
 const char *__asan_default_options(void) {
+        return "exitcode=97";
+}
+
+const char *__ubsan_default_options(void);
+const char *__ubsan_default_options(void) {
         return "exitcode=97";
 }
 
