@@ -64,7 +64,7 @@ class Audit(LabCase):
 class Journal(LabCase):
     """The auditor has nothing but the journals."""
     lab_options = {"hosts": 2, "members": 1, "keys": 30}
-    seconds = 25
+    seconds, independent = 25, True
     REASON = "CHG-1042: it's <b>100%s</b> $(reboot) für €"
 
     def entries(self, host, *matches):
@@ -79,7 +79,8 @@ class Journal(LabCase):
         return [(e.get("DHETCD_HASH_BEFORE"), e.get("DHETCD_HASH_AFTER"), e["DHETCD_PHASE"])
                 for e in self.entries(host, f"DHETCD_FILE={path}", f"MESSAGE_ID={FILE_CHANGED}")]
 
-    def test_1_bad_reasons(self):
+    def test_bad_reasons(self):
+        jobs = self.job_files("dh1")
         cases = (("", "empty"), ("x" * 201, "longer than 200"), ("a\nb", "one line"), ("\x1b[2J", "control"))
         for reason, cause in cases:
             done = self.dhetcd("add", f"--reason={reason}", address(2))
@@ -88,9 +89,9 @@ class Journal(LabCase):
             call = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager", "StartJob", "sasa{sv}t"]
             done = self.lab.exec("dh1", [*call, "backup", "0", "1", "request-reason", "s", reason, "0"], check=False)
             self.assertIn(cause, done.stderr)
-        self.assertEqual(json.loads(self.dhetcd("list", "--json=short").stdout), [])
+        self.assertEqual(self.job_files("dh1"), jobs)
 
-    def test_2_addition_and_rollback(self):
+    def test_addition_and_rollback(self):
         self.lab.exec("dh1", ["useradd", "--groups", "dhetcd", "alice"])
         path, original = self.config("dh1")
         self.assertEqual(self.as_user("alice", "dhetcd", "add", f"--reason={self.REASON}", address(2)).returncode, 0)

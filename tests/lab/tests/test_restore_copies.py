@@ -11,8 +11,8 @@ from test_restore import KEY, RestoreCase
 from dhlab.client import Client
 
 
-class RestoreFromCopies(RestoreCase):
-    seconds = 95
+class CopiesCase(RestoreCase):
+    seconds = 50
     lab_options = {"hosts": 3, "members": 3, "keys": 10}
 
     def nightly(self) -> str:
@@ -28,6 +28,8 @@ class RestoreFromCopies(RestoreCase):
             file.seek(600)
             file.write(b"damaged")
 
+
+class RestoreFromCopies(CopiesCase):
     def received_bytes(self, host: str) -> int:
         return int(self.lab.exec(host, ["awk", "/host0:/ { print $2 }", "/proc/net/dev"]).stdout)
 
@@ -52,6 +54,8 @@ class RestoreFromCopies(RestoreCase):
         self.lab.exec("dh3", ["rm", "-r", f"/srv/backups/{backup}"])
         self.assertEqual(self.restore_and_list_receivers(backup), ["dh2", "dh3"])
 
+
+class DamagedCopies(CopiesCase):
     def test_repair_and_former_member(self):
         repaired, lost = self.nightly(), self.nightly()
         files = {name: self.file("dh1", repaired, name).read_bytes() for name in ("etcd.snapshot", "configuration.tar")}

@@ -100,7 +100,7 @@ class UpgradeInRollback(UpgradeCase):
 class InterruptedJobs(KindCase, UpgradeCase):
     """Each job is interrupted just before and just after its point of no return."""
 
-    seconds, kinds = 80, ("add", "restore")
+    seconds, kinds, independent = 80, ("add", "restore"), True
     lab_options = {"hosts": 3, "members": 2, "keys": 300, **SHAPE}
 
     def interrupt(self, point):
