@@ -61,6 +61,10 @@ name or ID of a member. A _JOB_ is an ID of eight hexadecimal digits, or a uniqu
 	Check and schedule *add*, or *grow* if *--installer-dir=* is given. Without arguments, list the
 	schedules. See SCHEDULES in *dhetcd-add@.service*(8).
 
+*schedule replace* _OLD_ _NEW_ *--on=*_DATE_
+	Check, confirm and schedule *replace*, under the timer of _NEW_. Creating or removing this schedule, or starting it
+	early, requires the right to replace a member. The job is refused if _OLD_ has become another member by then.
+
 *unschedule* _NODE_
 	Remove the whole schedule that contains _NODE_, or disable the timer of _NODE_.
 
@@ -191,7 +195,7 @@ These options apply to *schedule*.
 	If the job does not succeed, run it again when the expression next matches. Requires systemd 244.
 
 *--rehearse*
-	Rehearse now, and create the schedule only if that passes.
+	Rehearse now, and create the schedule only if that passes. A replacement cannot be rehearsed.
 
 *--no-check*
 	Skip the checks now. They still run at the scheduled time.

@@ -77,7 +77,8 @@ No method waits for a job.
 	Returns the *address* of a host name or, with _member_, also of a member name or ID.
 
 *Schedule*(_as_ nodes, _a{sv}_ options, _t_ flags, _s_ on, _s_ until)
-	Schedules an "add" job, or "grow" with the option *installer-dir*. _until_ may be empty.
+	Schedules an "add" job, or "grow" with the option *installer-dir*. With *old* and *old-id*, it schedules a
+	replacement. _until_ may be empty.
 
 *Unschedule*(_s_ node)
 	Like *dhetcd unschedule*.
@@ -110,8 +111,8 @@ The others are:
 *gather* (b), *instance* (s), *timer* (b)
 	For dhetcd's units: let further requests join the job, the unit's instance name, and whether a timer has started it.
 
-*old* (s)
-	The address of the member that is replaced.
+*old* (s), *old-id* (s)
+	The address of the member that is replaced, and the hexadecimal ID that this member must have.
 
 *installer-dir* (s), *ssh-agent* (s)
 	The absolute paths of the installer directory, which is never taken from _dhetcd.conf_, and of the caller's agent.

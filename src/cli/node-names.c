@@ -133,6 +133,8 @@ int resolve_node_arguments(char **argv) {
                 if (address_check(argv[1]) < 0)
                         request_set("instance", json_string(argv[1]));
         }
+        if (streq(argv[0], "schedule") && streq(argv[1], "replace"))
+                argv++;
         if (has_word("schedule unschedule trust", argv[0]))
                 return resolve_nodes(argv + 1, /* removes= */ false);
         if (has_word("plan check", argv[0]) && !job_kind_from_string(argv[1]))

@@ -119,12 +119,12 @@ static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t dat
 
 /* `date` is 0 if it is unknown, and `refusal` is NULL after a timeout. */
 static void add_to_view(View *v, const Schedule *schedule, uint64_t date, const Error *refusal) {
-        _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", ");
+        _cleanup_free_ char *subject = schedule_subject(schedule->nodes, schedule->options.old);
         ViewSchedule *s = v->schedules + v->n_schedules++;
 
         *s = (ViewSchedule){
                 .node = xstrdup(schedule->nodes[0]),
-                .description = format("the addition of %s on %s", nodes, date > 0 ? SCHEDULE_DATE(date) : schedule->on),
+                .description = format("the %s on %s", subject, date > 0 ? SCHEDULE_DATE(date) : schedule->on),
                 .refusal = error_copy(refusal),
         };
 }

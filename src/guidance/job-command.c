@@ -30,9 +30,13 @@ static const char *find_backup(const JobOptions *options) {
         return options->backup && strstr(options->backup, "/" SCRATCH_FILE_PREFIX) ? "-" : options->backup;
 }
 
+static bool is_replacement(const JobCommand *c) {
+        return job_is_replacement(c->verb) || (streq(c->verb, "schedule") && c->options.old);
+}
+
 static void write_options(FILE *f, const JobCommand *c) {
         const JobOptions *o = &c->options;
-        bool installs = streq(c->verb, "install"), replaces = job_is_replacement(c->verb);
+        bool installs = streq(c->verb, "install"), replaces = is_replacement(c);
         bool only_etcd = streq(c->verb, "replace") || streq(c->verb, "add");
         bool adds = only_etcd || replaces || streq(c->verb, "grow") || streq(c->verb, "rehearse") ||
                     streq(c->verb, "schedule");
@@ -89,11 +93,12 @@ static void write_argument(FILE *f, const char *argument) {
 }
 
 char *job_command(const JobCommand *c) {
-        bool replaces = job_is_replacement(c->verb);
+        bool replaces = is_replacement(c);
         MemStream stream;
         FILE *f = memstream_open(&stream);
 
-        fprintf(f, "dhetcd %s%s%s", replaces ? "replace" : c->verb, c->extra ? " --" : "", c->extra ?: "");
+        fprintf(f, "dhetcd %s%s%s%s", replaces && streq(c->verb, "schedule") ? "schedule " : "",
+                replaces ? "replace" : c->verb, c->extra ? " --" : "", c->extra ?: "");
         write_options(f, c);
         write_argument(f, replaces ? c->options.old : NULL);
         write_argument(f, streq(c->verb, "restore") ? find_backup(&c->options) : NULL);

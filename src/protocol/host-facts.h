@@ -41,6 +41,7 @@ DECLARE_RECORD_PART(JobFacts, job_facts);
 /* A schedule that has not run. */
 typedef struct ScheduleFacts {
         char *const *nodes;
+        const char *old; /* the member that a replacement removes, or NULL */
         /* "pending"; "missed"; "overdue": its date has come, and has no job; "stopped": its timer is */
         const char *state;
         const char *date;          /* as the host's clock shows it; of a pending or stopped one, its calendar event */

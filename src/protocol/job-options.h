@@ -32,7 +32,8 @@ typedef struct JobOptions {
         const char *restart;    /* NULL: as configured */
         bool overrides_restart; /* the request has asked for another value than the configured one */
         bool move_data_aside, require_odd;
-        const char *old; /* the member that is replaced */
+        const char *old;    /* the address of the member that is replaced */
+        const char *old_id; /* its ID in hexadecimal, if no other member at that address may be replaced */
 
         /* The installer */
         const char *installer_dir, *ssh_agent, *expect;

@@ -2,6 +2,8 @@
 
 #include "schedule.h"
 
+#include "job-kind.h"
+
 /* clang-format off */
 DEFINE_RECORD(Schedule, schedule,
         FIELD(nodes, .required = true),
@@ -38,7 +40,15 @@ DEFINE_RECORD(ScheduleList, schedule_list,
 /* clang-format on */
 
 const char *schedule_kind(const JobOptions *options) {
+        if (options->old)
+                return options->installer_dir ? KIND_REPLACE_INSTALL : "replace";
         return options->installer_dir ? "grow" : "add";
+}
+
+char *schedule_subject(char *const *nodes, const char *old) {
+        _cleanup_free_ char *all = strv_join(nodes, ", ");
+
+        return old ? format("replacement of %s with %s", SHORT(old), all) : format("addition of %s", all);
 }
 
 const ScheduleEntry *schedule_list_find(const ScheduleList *list, const char *node) {

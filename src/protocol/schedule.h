@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* An addition that is requested for a date. */
+/* An addition or a replacement that is requested for a date. */
 
 #include "basic/record.h"
 #include "job-record.h"
@@ -20,6 +20,9 @@ DECLARE_RECORD(Schedule, schedule);
 
 /* Returns the kind of job that a schedule with these options starts. */
 const char *schedule_kind(const JobOptions *options);
+
+/* Returns "addition of A, B", or "replacement of OLD with A" if `old` is not NULL. Caller frees. */
+char *schedule_subject(char *const *nodes, const char *old);
 
 /* The newest date of a schedule that has got a job. */
 typedef struct ScheduleTurn {

@@ -282,7 +282,7 @@ int plan_and_confirm(const char *kind, char **nodes, const char *what) {
         _cleanup_free_ char *loss = NULL, *question = NULL;
         int k;
 
-        if (args.yes || !isatty(STDIN_FILENO))
+        if (args.yes || !args.check || !isatty(STDIN_FILENO))
                 return confirm(what);
 
         k = request_plan(kind, nodes, 0, PLAN_ASK, &loss);
@@ -294,6 +294,28 @@ int plan_and_confirm(const char *kind, char **nodes, const char *what) {
         text_make_printable(loss);
         question = format("%s\n%s.", what, loss);
         return confirm(question);
+}
+
+/* Returns the sentences before the confirmation prompt. `successor` may be NULL. Caller frees. */
+static char *describe_removal(const char *node, const char *successor) {
+        const char *downtime = args.installer_dir ? " Deephaven may be down on every node from the start of the first "
+                                                    "installer run until the end of the last one."
+                                                  : "";
+
+        if (streq(node, successor))
+                return format(
+                        "The etcd member on %s will be permanently removed, and the host will join as a new member.%s",
+                        node, downtime);
+
+        return format("%s will be permanently removed from the etcd cluster%s%s. If %s is reachable, its etcd will be "
+                      "stopped and disabled, and its data moved aside.%s",
+                      node, successor ? ", and replaced with " : "", successor ?: "", node, downtime);
+}
+
+int confirm_removal(const char *kind, const char *old, char **nodes) {
+        _cleanup_free_ char *what = describe_removal(old, job_is_replacement(kind) ? nodes[0] : NULL);
+
+        return plan_and_confirm(kind, nodes, what);
 }
 
 static int plan_usage(void) {

@@ -19,3 +19,6 @@ void print_pending_changes(const CnfChange *changes, size_t n);
 
 /* On a terminal, shows the plan and then `what`, and asks for confirmation. Returns an exit code. */
 int plan_and_confirm(const char *kind, char **nodes, const char *what);
+
+/* The same for a job that removes the member `old`. `nodes` are those of the request. */
+int confirm_removal(const char *kind, const char *old, char **nodes);

@@ -24,6 +24,7 @@
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "guidance/job-command.h"
 #include "kinds/kinds.h"
 #include "systemd/host-state.h"
 #include "systemd/timer-state.h"
@@ -117,10 +118,10 @@ static void print_window(uint64_t from, uint64_t window) {
 }
 
 static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
-        _cleanup_free_ char *all = strv_join(nodes, ", ");
+        _cleanup_free_ char *subject = schedule_subject(nodes, args.options.old);
         _cleanup_json_ json_t *array = json_array();
         _cleanup_(job_list_done) JobList jobs = {};
-        const JobEntry *rehearsal = last_rehearsal(nodes, &jobs);
+        const JobEntry *rehearsal = args.options.old ? NULL : last_rehearsal(nodes, &jobs);
 
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *date = time_to_string(dates[i], TIME_DAY);
@@ -140,10 +141,10 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 return print_json(v);
         }
         note_unused_installer();
-        if (!args.quiet)
+        if (!args.quiet && !args.options.old)
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
-                say_note("Scheduled the addition of %s (%s).\n%s", all,
+                say_note("Scheduled the %s (%s).\n%s", subject,
                          args.options.retry ? "repeated until it succeeds" : "runs once",
                          window > 0
                                  ? "If this host is down at that time, the job still starts if the host boots within "
@@ -216,14 +217,69 @@ static void allow_known_downgrade(void) {
                 (void) print_failure("warning: ", why, r);
 }
 
+/* The schedule stores the old member's ID, so that it never removes a later member at the same address. */
+static int request_old_member(const char *address) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
+        int k;
+
+        password_agent_open();
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        FOREACH_ITEM (member, answer.cluster, members)
+                if (streq(member->address, address)) {
+                        request_set("old", json_string(address));
+                        request_set("old-id", json_string(member->id));
+                        return EXIT_DONE;
+                }
+
+        say_error("%s is not a member of the cluster", SHORT(address),
+                  advise("To list the members, run", "dhetcd cluster"));
+        return EXIT_FAILED;
+}
+
+/* `words` are OLD and NEW. */
+static int request_replacement(char **words) {
+        const JobKind *kind = job_kind_from_string("replace");
+        int k;
+
+        if (strv_length(words) != 2) {
+                say_error("Usage: dhetcd schedule replace OLD NEW --on 'Sat 02:00'");
+                return EXIT_USAGE;
+        }
+        if (args.rehearse) {
+                say_error("\"replace\" cannot be rehearsed");
+                return EXIT_USAGE;
+        }
+
+        k = request_select_kind(&kind);
+        if (k != EXIT_DONE)
+                return k;
+
+        return request_old_member(words[0]);
+}
+
 int verb_schedule(int argc, char **argv) {
+        bool replaces = streq(argv[1], "replace");
         uint64_t dates[DATES], window = 0;
+        char **nodes = argv + 1;
         int n, k;
 
         if (argc == 1 && !args.on && !args.installer_dir)
                 return list_schedules();
         if (argc == 1 || !args.on) {
                 fprintf(stderr, "dhetcd: schedule needs nodes and a time: dhetcd schedule NODE… --on 'Sat 02:00'\n");
+                return EXIT_USAGE;
+        }
+
+        if (!replaces && (args.all_roles || args.options.force)) {
+                say_error("--%s is an option of \"schedule replace\"", args.all_roles ? "all-roles" : "force");
                 return EXIT_USAGE;
         }
 
@@ -242,7 +298,18 @@ int verb_schedule(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
-        k = args.rehearse ? rehearse_now(argv + 1) : EXIT_DONE;
+        if (replaces) {
+                k = request_replacement(argv + 2);
+                if (k != EXIT_DONE)
+                        return k;
+
+                nodes = argv + 3;
+                k = confirm_removal(schedule_kind(&args.options), args.options.old, nodes);
+                if (k != EXIT_DONE)
+                        return k;
+        }
+
+        k = args.rehearse ? rehearse_now(nodes) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
         if (args.rehearse && now_real() >= dates[0]) {
@@ -250,7 +317,7 @@ int verb_schedule(int argc, char **argv) {
                 return EXIT_FAILED;
         }
 
-        k = args.check ? plan_job(schedule_kind(&args.options), argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
+        k = args.check ? plan_job(schedule_kind(&args.options), nodes, window, PLAN_REFUSAL) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
 
@@ -259,12 +326,12 @@ int verb_schedule(int argc, char **argv) {
         if (args.installer_dir)
                 allow_known_downgrade();
 
-        k = request_schedule(argv + 1);
+        k = request_schedule(nodes);
         if (k != EXIT_DONE)
                 return k;
 
         warn_of_volatile_journal();
-        return print_dates(argv + 1, dates, (size_t) n, window);
+        return print_dates(nodes, dates, (size_t) n, window);
 }
 
 /* ---- what there is ---- */
@@ -296,6 +363,9 @@ static void print_remarks(const ScheduleEntry *entry) {
         if (!args.legend || address_check(node) < 0)
                 return;
 
+        if (entry->schedule.options.old)
+                printf("The schedule of %s replaces the member %s.\n", node,
+                       shell_word(entry->schedule.options.old, "?"));
         if (dir) {
                 printf("The schedule of %s also runs the installer in ", node);
                 print_clean(stdout, dir);
@@ -488,11 +558,20 @@ static int remove_if_started(sd_bus *bus, const char *node) {
         return unschedule(bus, node);
 }
 
+static Advice *advise_running_now(const Schedule *schedule) {
+        const JobCommand command = { schedule_kind(&schedule->options), schedule->options, schedule->nodes };
+
+        return advise_job(/* host= */ NULL,
+                          command.options.installer_dir ? "To run the job now, which may stop Deephaven"
+                                                        : "To run the job now",
+                          &command);
+}
+
 /* The timer may elapse for a date that already has a job: the clock was set back, or the job was started late. */
 static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char *node) {
         if (!schedule_is_spent(entry) && (!entry->last || entry->last->usec + SCHEDULE_LATE_MAX < now_real()))
                 return fail_unit("%s is scheduled for '%s', which is not now", node, entry->schedule.on,
-                                 advise("To add the node now", "dhetcd add %s", node));
+                                 advise_running_now(&entry->schedule));
 
         if (entry->last->missed && entry->last->usec + SCHEDULE_LATE_MAX < now_real())
                 return fail_unit("No job was started, because %s still has a missed schedule", node,
@@ -525,7 +604,7 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         r = schedule_due(entry, since, /* asked= */ true, &due);
         if (r < 0)
                 return fail_unit("systemd-analyze cannot tell whether '%s' is now, so nothing was started",
-                                 entry->schedule.on, advise("To add the node now", "dhetcd add %s", node));
+                                 entry->schedule.on, advise_running_now(&entry->schedule));
         if (r == 0)
                 return end_without_date(bus, entry, node);
 

@@ -86,7 +86,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
 
         end_displaced(s, j, log);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
-                schedules_end(s->bus, j->nodes);
+                schedules_end(s->bus, j->nodes, j->options.old);
         if (j->revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
                 j->revert = false;
                 if (!result.went_back)

@@ -11,6 +11,7 @@
 #include "basic/time-of-day.h"
 #include "caller.h"
 #include "deephaven/cnf/cnf-changes.h"
+#include "dhetcdd/job-policy.h"
 #include "deephaven/installation-host.h"
 #include "disk/add-timer.h"
 #include "kinds/kinds.h"
@@ -60,7 +61,9 @@ static int find_kind(sd_bus_message *message, const JobKind **ret) {
                 if (r < 0)
                         return r;
                 if (streq(name, "installer-dir"))
-                        options.installer_dir = ""; /* The value is read and checked later. */
+                        options.installer_dir = ""; /* The values are read and checked later. */
+                if (streq(name, "old"))
+                        options.old = "";
                 r = sd_bus_message_skip(message, "v");
                 if (r < 0)
                         return r;
@@ -73,14 +76,29 @@ static int find_kind(sd_bus_message *message, const JobKind **ret) {
         return 0;
 }
 
-/* Whoever schedules the installer, or starts such a schedule, needs the right to run the installer. */
+/* Asks for one of the actions that starting the schedule's job directly would need. */
+static int ask_for_action(Manager *m, sd_bus_message *message, const Schedule *schedule, const char *action,
+                          sd_bus_message_handler_t self, sd_bus_error *error) {
+        const JobOptions *o = &schedule->options;
+
+        return manager_ask(m, message, action, schedule->nodes,
+                           (const char *const[]){ "kind", schedule_kind(o), "dir", o->installer_dir ?: "", "old",
+                                                  o->old ?: "", NULL },
+                           self, error);
+}
+
+/* Whoever schedules the installer or a replacement, or starts such a schedule, needs the rights for that job. */
 static int ask_for_job(Manager *m, sd_bus_message *message, const Schedule *schedule, sd_bus_message_handler_t self,
                        sd_bus_error *error) {
         const JobKind *kind = scheduled_kind(schedule);
-        const char *dir = schedule->options.installer_dir;
+        const char *action = job_action_to_start(kind, &schedule->options);
+        int r;
 
-        return manager_ask(m, message, kind->action, schedule->nodes,
-                           (const char *const[]){ "kind", kind->name, "dir", dir ?: "", NULL }, self, error);
+        r = ask_for_action(m, message, schedule, kind->action, self, error);
+        if (r != 0 || streq(action, kind->action))
+                return r;
+
+        return ask_for_action(m, message, schedule, action, self, error);
 }
 
 static int read_schedule_request(sd_bus_message *message, JobRequest *q, const char **on, const char **until,
@@ -107,6 +125,8 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
         if (q->options.ssh_agent)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
                                          "Option 'ssh-agent' is valid only for StartJob: a login's agent ends with it");
+        if (q->options.old && !q->options.old_id)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Option 'old-id' is missing");
         if (!add_timer_takes(*on))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
                                          "'%s' is not a valid calendar event, such as 'Sat 02:00', '14:30' or "
@@ -183,13 +203,14 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
                 return manager_fail(error, -EINVAL, "This host has no etcd root client, so it cannot add nodes",
                                     advise_text("Schedule the job on an etcd member"), advise_separate_installer());
 
+        if (q.options.installer_dir || q.options.old) {
+                r = ask_for_job(m, message, &(Schedule){ .nodes = q.nodes, .options = q.options },
+                                manager_method_schedule, error);
+                if (r != 0)
+                        return r;
+        }
         if (!q.options.installer_dir)
                 return store_schedule(message, /* cnf_record= */ NULL, error);
-
-        r = ask_for_job(m, message, &(Schedule){ .nodes = q.nodes, .options = q.options }, manager_method_schedule,
-                        error);
-        if (r != 0)
-                return r;
 
         r = create_cnf_record_key();
         if (r < 0)
@@ -236,6 +257,13 @@ int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_er
                         (const char *const[]){ "on", entry->schedule.on, NULL }, manager_method_unschedule, error);
         if (r != 0)
                 return r;
+
+        if (entry->schedule.options.old) {
+                r = ask_for_action(m, message, &entry->schedule, scheduled_kind(&entry->schedule)->action,
+                                   manager_method_unschedule, error);
+                if (r != 0)
+                        return r;
+        }
 
         r = caller_identify(message, &caller);
         if (r < 0)

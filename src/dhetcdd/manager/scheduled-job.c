@@ -131,7 +131,7 @@ static Advice *advise_addition(const Job *j) {
 
 static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, const char *cause,
                   Job **ret, Error **reterr) {
-        _cleanup_free_ char *nodes = strv_join(schedule->nodes, " ");
+        _cleanup_free_ char *subject = schedule_subject(schedule->nodes, schedule->options.old);
         _cleanup_free_ Error *text = NULL;
         uint64_t date = due->open ?: due->first;
         _cleanup_(job_freep) Job *j = NULL;
@@ -148,8 +148,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(j));
 
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .job = j->id, .node = schedule->nodes[0] },
-                  "The addition of etcd node %s was scheduled for %s, but was not started: %s", nodes,
-                  SCHEDULE_DATE(date), cause);
+                  "The %s was scheduled for %s, but was not started: %s", subject, SCHEDULE_DATE(date), cause);
 
         by = requester_of(schedule, j, unit);
         r = job_add_refused(s, j, &by, text, reterr);

@@ -60,7 +60,7 @@ int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, c
         return 1;
 }
 
-void schedules_end(sd_bus *bus, char *const *added) {
+void schedules_end(sd_bus *bus, char *const *added, const char *replaced) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
 
         if (schedules_load(&all) < 0)
@@ -68,6 +68,10 @@ void schedules_end(sd_bus *bus, char *const *added) {
 
         FOREACH_ITEM (entry, &all, items) {
                 size_t left = 0;
+
+                /* Somebody who may only add nodes must not be able to remove a replacement by adding its node. */
+                if (entry->schedule.options.old && !streq(entry->schedule.options.old, replaced))
+                        continue;
 
                 STRV_FOREACH (node, entry->schedule.nodes)
                         left += !strv_contains(added, *node);

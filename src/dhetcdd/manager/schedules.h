@@ -16,4 +16,4 @@ int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, c
                        const Requester *by);
 
 /* Removes the schedules that have no node left to add, without waiting for the result. */
-void schedules_end(sd_bus *bus, char *const *added);
+void schedules_end(sd_bus *bus, char *const *added, const char *replaced);

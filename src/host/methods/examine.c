@@ -160,6 +160,7 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
         DueDate due;
 
         *ret = (ScheduleFacts){ .nodes = pool_texts(pool, entry->schedule.nodes),
+                                .old = pool_text(pool, entry->schedule.options.old),
                                 .timer = pool_text(pool, entry->timer),
                                 .fault = entry->fault,
                                 .waits_for = entry->waits_for ? pool_texts(pool, entry->waits_for) : NULL,

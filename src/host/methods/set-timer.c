@@ -220,23 +220,24 @@ static void log_removal(const char *node, const char *timer, const Requester *by
         EventContext context = { .node = node, .unit = timer };
 
         if (!by || streq(by->unit, service))
-                log_event(EVENT_JOB_UNSCHEDULED, LOG_NOTICE, &context, "The addition of %s is no longer scheduled: %s",
+                log_event(EVENT_JOB_UNSCHEDULED, LOG_NOTICE, &context, "The job for %s is no longer scheduled: %s",
                           node, by ? "its job has been started" : "its nodes have been added");
         else
                 log_event(EVENT_JOB_UNSCHEDULED, LOG_NOTICE, &context,
-                          "The addition of %s is no longer scheduled, as requested by %s", node, who ?: "?");
+                          "The job for %s is no longer scheduled, as requested by %s", node, who ?: "?");
 }
 
 static void log_schedule(const char *node, const char *timer, const Schedule *schedule) {
         const Requester *by = schedule->requested_by ?: &(Requester){};
-        _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", "), *who = requester_with_reason(by);
+        _cleanup_free_ char *subject = schedule_subject(schedule->nodes, schedule->options.old),
+                            *who = requester_with_reason(by);
         const char *dir = schedule->options.installer_dir;
 
         log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE,
                   &(EventContext){ .node = node, .unit = timer, .requester = by->user, .reason = by->reason },
-                  "The addition of etcd node%s %s is scheduled for '%s'%s%s%s%s, requested by %s",
-                  strv_length(schedule->nodes) > 1 ? "s" : "", nodes, schedule->on, *schedule->until ? " until " : "",
-                  schedule->until, dir ? ", with the installer in " : "", dir ?: "", who);
+                  "The %s is scheduled for '%s'%s%s%s%s, requested by %s", subject, schedule->on,
+                  *schedule->until ? " until " : "", schedule->until, dir ? ", with the installer in " : "", dir ?: "",
+                  who);
 }
 
 /* The instance of an administrator's timer may be a typo, and that timer must still be removable. */

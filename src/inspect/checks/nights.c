@@ -208,8 +208,12 @@ static bool names_a_member(const View *v, const char *node) {
         return view_member_at(v, node);
 }
 
-static bool all_are_members(const View *v, char *const *nodes) {
-        STRV_FOREACH (node, nodes)
+/* The node of a replacement may have the address of the member that it replaces. */
+static bool is_needless(const View *v, const ScheduleFacts *s) {
+        if (s->old && view_member_at(v, s->old))
+                return false;
+
+        STRV_FOREACH (node, s->nodes)
                 if (!names_a_member(v, *node))
                         return false;
         return true;
@@ -224,21 +228,21 @@ void check_schedule_missed(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
+                _cleanup_free_ char *subject = schedule_subject(s->nodes, s->old);
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (all_are_members(e->view, s->nodes))
+                if (is_needless(e->view, s))
                         continue;
 
                 if (streq(s->state, "missed")) {
-                        f = finding_add(e, h->address, node,
-                                        "the addition of %s was not started on %s; job %s has the cause", node, s->date,
-                                        shell_word(s->job, "?"));
+                        f = finding_add(e, h->address, node, "the %s was not started on %s; job %s has the cause",
+                                        SHORT(subject), s->date, shell_word(s->job, "?"));
                         finding_command(f, h->address, "dhetcd unschedule %s", node,
-                                        advise_text("or schedule the addition again"));
+                                        advise_text("or schedule the job again"));
                 } else if (streq(s->state, "overdue")) {
-                        f = finding_add(e, h->address, node,
-                                        "the addition of %s was scheduled for %s, but has not started", node, s->date);
+                        f = finding_add(e, h->address, node, "the %s was scheduled for %s, but has not started",
+                                        SHORT(subject), s->date);
                         finding_command(f, h->address, "journalctl -e -u dhetcd-scheduled@%s -u dhetcd-schedules",
                                         node);
                 }
@@ -250,17 +254,17 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
+                _cleanup_free_ char *subject = schedule_subject(s->nodes, s->old);
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (!streq(s->state, "stopped") || never_fires(s) || all_are_members(e->view, s->nodes))
+                if (!streq(s->state, "stopped") || never_fires(s) || is_needless(e->view, s))
                         continue;
                 if (streq(s->fault, TIMER_WAITING)) /* check_timer_settings() reports this. */
                         continue;
 
-                f = finding_add(e, h->address, node,
-                                "the addition of %s is scheduled for '%s', but its timer is stopped or masked", node,
-                                s->date);
+                f = finding_add(e, h->address, node, "the %s is scheduled for '%s', but its timer is stopped or masked",
+                                SHORT(subject), s->date);
                 finding_command(f, h->address,
                                 "systemctl unmask dhetcd-add@%s.timer && systemctl enable --now dhetcd-add@%s.timer",
                                 node, node);
@@ -286,7 +290,7 @@ void check_timer_settings(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
-                if (all_are_members(e->view, s->nodes))
+                if (is_needless(e->view, s))
                         continue;
 
                 /* This comes first, because the fix of another fault could start the job. */
@@ -318,14 +322,14 @@ void check_schedule_leaves(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
-                _cleanup_free_ char *nodes = strv_join(s->nodes, ", ");
+                _cleanup_free_ char *subject = schedule_subject(s->nodes, s->old);
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (streq(s->state, "missed") || never_fires(s) || all_are_members(e->view, s->nodes))
+                if (streq(s->state, "missed") || never_fires(s) || is_needless(e->view, s))
                         continue;
 
-                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s", SHORT(nodes),
+                f = finding_add(e, h->address, node, "the %s is scheduled there for '%s'%s%s", SHORT(subject),
                                 SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
                 finding_command(f, h->address, "dhetcd unschedule %s", node,
                                 advise_text("and schedule it on a member that stays"));
@@ -340,6 +344,7 @@ void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
+                _cleanup_free_ char *subject = schedule_subject(s->nodes, s->old);
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 

@@ -151,12 +151,25 @@ static int judge_addition(Work *w, Examined *x, Error **reterr) {
         return window_check(w, w->transaction ? "lock" : "preflight", reterr);
 }
 
+/* A scheduled replacement was approved for one member, and not for a successor at the same address. */
+static int choose_approved_hosts(Work *w, Examined *x, Error **reterr) {
+        const char *approved = w->request->options.old_id;
+        const EtcdMember *old = approved ? etcd_members_find_address(x->view.cluster.list, w->request->old) : NULL;
+
+        if (old && old->id != etcd_id_from_text(approved))
+                return fail(reterr, -ESTALE, "member %s was to be replaced, but %s now has member %s", SHORT(approved),
+                            w->request->old, ID_TEXT(old->id),
+                            advise("To see whether that member needs replacing too, run", "dhetcd cluster"));
+
+        return preflight_choose_hosts(w, x, reterr);
+}
+
 const Examination add_examination = {
         .moment = MOMENT_PREFLIGHT,
         .flags = EXAMINE_REPEATABLE,
         .detail = DETAIL_ADMIN,
         .survey = SURVEY_NEW_NODES,
-        .choose_hosts = preflight_choose_hosts,
+        .choose_hosts = choose_approved_hosts,
         .check_members = preflight_check_members,
         .check_hosts = preflight_check_hosts,
         .judge = judge_addition,

@@ -10,7 +10,7 @@ const JobKind kind_replace = {
         .adds = true,
         .removes = true,
         .previews = true,
-        .options = JOB_OPTIONS(ADDITION_OPTIONS, { "old", 's', .required = true }, { "force", 'b' }),
+        .options = JOB_OPTIONS(ADDITION_OPTIONS, REPLACEMENT_OPTIONS),
         ADDITION_STEP_TRAITS,
         .doing = "replacing a member with etcd node",
         .noun = "replacement of a member with etcd node",

@@ -57,6 +57,8 @@ TOUR = [
     Command(f"cancel {REMOTE} {{job}}", REFUSED),
     Command(f"rollback --force --yes {JOB} {REMOTE} {{job}}", ROLLED_BACK),
     Command(f"grow {JOB} {INSTALLER} {ADDING} {LOCAL} {B} {C}", planned=True),
+    Command(f"schedule replace --on=2098-01-01 --yes --force --all-roles --retry {INSTALLER} {ADDING} {C} {D}"),
+    Command(f"unschedule {D}"),
     Command(f"replace --yes --force {JOB} {ADDING} {REMOTE} {C} {D}", planned=True),
     Command(f"replace --yes --force --all-roles {INSTALLER} {ADDING} {D} {C}", planned=True, before="write_cnf"),
     Command(f"install --expect=success {JOB} {INSTALLER} {LOCAL}"),
