@@ -193,14 +193,13 @@ static void copy_each_xattr_once(struct archive_entry *from, struct archive_entr
 static int read_entry(struct archive *a, struct archive_entry *metadata, PackageArchive *p, size_t *total,
                       Error **reterr) {
         const PackageEntry *original;
-        PackageEntry *e, *grown;
+        PackageEntry *e;
         int r;
 
         if (p->n >= ENTRIES_MAX)
                 return fail(reterr, -EBADMSG, "it has more than %u entries", ENTRIES_MAX);
-        grown = xreallocarray(p->entries, p->n + 1, sizeof(PackageEntry));
-        p->entries = grown;
-        e = &grown[p->n++];
+        p->entries = xreallocarray(p->entries, p->n + 1, sizeof(PackageEntry));
+        e = &p->entries[p->n++];
         *e = (PackageEntry){ .metadata = check_alloc(archive_entry_clone(metadata)) };
 
         copy_each_xattr_once(metadata, e->metadata);

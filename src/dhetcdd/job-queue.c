@@ -27,17 +27,15 @@ int job_queue_add(JobQueue *q, Job *j) {
 
 int job_queue_load(JobQueue *q, Job *j) {
         size_t at = q->n;
-        Job **grown;
 
         if (job_queue_find(q, j->id))
                 return -EEXIST;
-        grown = xreallocarray(q->jobs, q->n + 1, sizeof(*grown));
-        q->jobs = grown;
+        q->jobs = xreallocarray(q->jobs, q->n + 1, sizeof(Job *));
 
-        while (at > 0 && goes_before(j, grown[at - 1]))
+        while (at > 0 && goes_before(j, q->jobs[at - 1]))
                 at--;
-        memmove(grown + at + 1, grown + at, (q->n - at) * sizeof(*grown));
-        grown[at] = j;
+        memmove(q->jobs + at + 1, q->jobs + at, (q->n - at) * sizeof(*q->jobs));
+        q->jobs[at] = j;
         q->n++;
         return 0;
 }

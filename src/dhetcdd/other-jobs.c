@@ -108,15 +108,14 @@ int other_job(const char *id, JobView *ret) {
 
 /* Takes the view over on success. */
 static void insert_by_time(OtherJobs *jobs, JobView *job) {
-        JobView *grown = xreallocarray(jobs->items, jobs->n_items + 1, sizeof(JobView));
         size_t at = jobs->n_items;
 
-        jobs->items = grown;
+        jobs->items = xreallocarray(jobs->items, jobs->n_items + 1, sizeof(JobView));
         jobs->n_items++;
 
-        for (; at > 0 && grown[at - 1].record.order.queued_usec > job->record.order.queued_usec; at--)
-                grown[at] = grown[at - 1];
-        grown[at] = *job;
+        for (; at > 0 && jobs->items[at - 1].record.order.queued_usec > job->record.order.queued_usec; at--)
+                jobs->items[at] = jobs->items[at - 1];
+        jobs->items[at] = *job;
         *job = (JobView){};
 }
 

@@ -101,10 +101,10 @@ SshOptions work_ssh_options(const Work *w) {
 int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
                   const char *client_url, uint64_t member_id, Host **ret) {
         SshOptions ssh = work_ssh_options(w);
-        Host *grown = xreallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host)), *h;
+        Host *h;
         int r;
 
-        w->roster.hosts = grown;
+        w->roster.hosts = xreallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host));
         h = w->roster.hosts + w->roster.n_hosts++;
 
         *h = (Host){

@@ -38,15 +38,16 @@ static void add_data(char ***list, const Config *config) {
 /* The directories of the configuration. */
 static int add_configuration(char ***list, Error **reterr) {
         _cleanup_strv_ char **roots = NULL;
-        int r = host_roots(&roots, reterr);
+        int r;
+
+        r = host_roots(&roots, reterr);
+        if (r < 0)
+                return r;
 
         STRV_FOREACH (root, roots)
-                if (r >= 0) {
-                        add_writable(list, *root,
-                                     dir_is_empty(*root) >= 0 ? strlen(*root) : (size_t) (strrchr(*root, '/') - *root));
-                        r = 0;
-                }
-        return r;
+                add_writable(list, *root,
+                             dir_is_empty(*root) >= 0 ? strlen(*root) : (size_t) (strrchr(*root, '/') - *root));
+        return 0;
 }
 
 /* The folders of WritePaths= get what a script has written to their copies. */

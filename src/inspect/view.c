@@ -198,11 +198,11 @@ static const char *keep_string(ViewCluster *c, const char *s) {
 
 ViewMember *view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint) {
         ViewCluster *c = &v->cluster;
-        ViewMember *grown = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+        ViewMember *m;
         char host[HOST_MAX];
         uint16_t port;
 
-        c->members = grown;
+        c->members = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember));
         m = c->members + c->n_members++;
         *m = (ViewMember){};
 

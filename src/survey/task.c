@@ -109,14 +109,13 @@ static int run_child(const Tasks *tasks, const Task *task, Account account, Task
 }
 
 int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const SurveyRequest *request) {
-        Task *grown, *task;
+        Task *task;
         pid_t pid;
 
         assert(what);
         assert(run);
 
-        grown = xreallocarray(tasks->items, tasks->n + 1, sizeof(Task));
-        tasks->items = grown;
+        tasks->items = xreallocarray(tasks->items, tasks->n + 1, sizeof(Task));
 
         task = tasks->items + tasks->n;
         *task = (Task){ .what = what, .output = memfd_create("answer", MFD_CLOEXEC) };

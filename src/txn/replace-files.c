@@ -437,11 +437,11 @@ int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, voi
                 r = work(userdata, reterr);
         if (r >= 0)
                 r = tree_read(at, roots, /* copy= */ NULL, &c.to, reterr);
-        if (r >= 0) {
-                find_differences(&c, roots);
-                r = 0;
-        }
-        return r < 0 ? r : check_all(&c, reterr);
+        if (r < 0)
+                return r;
+
+        find_differences(&c, roots);
+        return check_all(&c, reterr);
 }
 
 /* Only a change that was made in place has a note. */

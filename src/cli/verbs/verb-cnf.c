@@ -115,11 +115,11 @@ static int append_role(const char *text, size_t size, char ***roles) {
                 say_error("%s", CAUSE(why, r));
                 return EXIT_USAGE;
         }
-        if (r >= 0) {
-                strv_append(roles, role);
-                r = 0;
-        }
-        return r < 0 ? client_fail(r) : EXIT_DONE;
+        if (r < 0)
+                return client_fail(r);
+
+        strv_append(roles, role);
+        return EXIT_DONE;
 }
 
 static int read_roles(char ***ret) {

@@ -126,10 +126,9 @@ static bool ends_well(const char *value, char quote) {
 
 /* `e` without its key; its value is taken over. */
 static void add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_size) {
-        CnfEntry *grown = xreallocarray(c->entries, c->n_entries + 1, sizeof(CnfEntry));
         int n;
 
-        c->entries = grown;
+        c->entries = xreallocarray(c->entries, c->n_entries + 1, sizeof(CnfEntry));
         e.key = xstrndup(key, key_size);
         if (streq(e.key, COUNT_KEY) && c->generated_line == 0) {
                 c->generated = e.line_start;
@@ -138,7 +137,7 @@ static void add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key
         e.generated = c->generated_line > 0;
         n = split_node_key(e.key, &e.suffix);
         e.node = n > 0 ? (unsigned) n : 0;
-        grown[c->n_entries++] = e;
+        c->entries[c->n_entries++] = e;
         if (n < 0)
                 find(c, !e.generated, e.line,
                      "%s is not of the form DH_NODE_n_…, with n from 1 to %u and no leading zeros", e.key,
@@ -506,12 +505,10 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, Error **r
         c->text = xstrndup(data, size);
         c->generated = size;
         r = parse_cnf_lines(c, reterr);
-        if (r >= 0) {
-                check_cnf(c);
-                r = 0;
-        }
         if (r < 0)
                 return r;
+
+        check_cnf(c);
         *ret = TAKE_PTR(c);
         return 0;
 }

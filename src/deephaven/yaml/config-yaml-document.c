@@ -169,10 +169,9 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) 
 }
 
 static void add_anchor(Builder *b, const char *name, json_t *value, size_t n_values, size_t entry) {
-        Anchor *grown = xreallocarray(b->anchors, b->n_anchors + 1, sizeof(Anchor));
         char *copy = xstrdup(name);
 
-        b->anchors = grown;
+        b->anchors = xreallocarray(b->anchors, b->n_anchors + 1, sizeof(Anchor));
         b->anchors[b->n_anchors++] = (Anchor){ copy, json_incref(value), n_values, entry };
 }
 

@@ -187,7 +187,7 @@ static bool is_text(const char *text, const char *start, const char *end) {
 /* One "NAME=URL" of `length` bytes, appended; nothing where it is another URL of a member that is there. */
 static int append_entry(ClusterEntries *e, const char *s, size_t length, Error **reterr) {
         const char *equals = memchr(s, '=', length);
-        ClusterEntry *entry, *grown;
+        ClusterEntry *entry;
 
         for (size_t i = 0; i < length; i++)
                 if ((unsigned char) s[i] <= ' ' || s[i] == 0x7f)
@@ -203,8 +203,7 @@ static int append_entry(ClusterEntries *e, const char *s, size_t length, Error *
         if (e->n >= CLUSTER_ENTRIES_MAX)
                 return fail(reterr, -E2BIG, "initial-cluster has more than %u entries", CLUSTER_ENTRIES_MAX);
 
-        grown = xreallocarray(e->items, e->n + 1, sizeof(ClusterEntry));
-        e->items = grown;
+        e->items = xreallocarray(e->items, e->n + 1, sizeof(ClusterEntry));
         entry = &e->items[e->n++];
         entry->name = xstrndup(s, (size_t) (equals - s));
         entry->peer_url = xstrndup(equals + 1, length - (size_t) (equals - s) - 1);

@@ -32,7 +32,7 @@ static bool runs_stored_schedule(const char *unit) {
 
 static int append_front_unit(sd_bus *bus, const char *name, uint32_t start_job, FrontUnits *units, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
-        FrontUnit unit, *grown;
+        FrontUnit unit;
         int r;
 
         r = unit_read_state(bus, name, &state, reterr);
@@ -46,9 +46,7 @@ static int append_front_unit(sd_bus *bus, const char *name, uint32_t start_job, 
                 .started_usec = state.started,
         };
 
-        grown = xreallocarray(units->items, units->n_items + 1, sizeof(FrontUnit));
-
-        units->items = grown;
+        units->items = xreallocarray(units->items, units->n_items + 1, sizeof(FrontUnit));
         units->items[units->n_items++] = unit;
         return 0;
 }

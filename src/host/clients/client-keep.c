@@ -17,11 +17,11 @@ void kept_clients_done(KeptClients *kept) {
 }
 
 static int keep_path(KeptClients *kept, const char *at, const char *text) {
-        KeptFile *grown = xreallocarray(kept->files, kept->n + 1, sizeof(KeptFile)), *f;
+        KeptFile *f;
         char target[PATH_MAX];
         ssize_t n;
 
-        kept->files = grown;
+        kept->files = xreallocarray(kept->files, kept->n + 1, sizeof(KeptFile));
         f = kept->files + kept->n++;
         *f = (KeptFile){ .at = xstrdup(at) };
         if (lstat(at, &f->st) < 0)

@@ -261,9 +261,9 @@ void scratch_add_members(const Work *w, View *v) {
         ViewCluster *c = &v->cluster;
 
         FOREACH_HOST (node, w, HOSTS_TRIED) {
-                ViewMember *grown = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+                ViewMember *m;
 
-                c->members = grown;
+                c->members = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember));
 
                 m = c->members + c->n_members++;
                 *m = (ViewMember){ .id = node->joins,
