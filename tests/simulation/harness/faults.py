@@ -188,7 +188,7 @@ def other_voter(site: Site, call: Call) -> int | None:
     """A voter fails during the rolling restart, when restarting the next one would cost the quorum."""
     if call.method not in ("Configure", "ManageUnit") or call.stage != "trust-new-ca":
         return None
-    return max(site.etcd.voters() - {site.etcd.leader, site.etcd.gone, call.host}, default=None)
+    return max(site.etcd.voters() - {site.etcd.leader, site.etcd.found_dead, call.host}, default=None)
 
 
 def stop_voter(network: Network, call: Call) -> Json:
@@ -263,7 +263,7 @@ SERVERS = max(scenario.hosts for scenario in SCENARIOS.values()) + 1
 VICTIMS = {"no-leader": 0, **{f"dh{number}": number for number in range(2, SERVERS + 1)}}
 NO_FAULT = Fault("short", lambda site, call: False)
 FAULTS = {
-    "fail": Fault("error", lambda site, call: True, reject),
+    "fail": Fault("error", lambda site, call: call.service != "etcd" or call.host != site.etcd.found_dead, reject),
     "lost": Fault("short", lambda site, call: call.service in ("host", "etcd"), lose_reply),
     "late": Fault("short", lambda site, call: call.method in MEMBERSHIP_CHANGES, delay_request),
     "login-dropped": Fault("short", lambda site, call: call.logs_in(), drop_login),

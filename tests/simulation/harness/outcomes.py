@@ -48,7 +48,12 @@ def has_passed_no_return(job: Job, calls: list[Call]) -> bool:
 
 
 def left_out(job: Job) -> set[int]:
-    """A removal continues without a host that does not answer its opening checks. One dropped login is not enough."""
+    """A removal continues without a host that does not answer its opening checks. One dropped login is not enough.
+    A replacement tries only once to stop a dead member."""
+    scenario = job.site.scenario
+    if scenario.etcd_dead and scenario.kind == "replace":
+        return {job.site.etcd.outage.host, *(hit.call.host for hit in job.hits)} & {scenario.leaves}
+
     hosts = {hit.call.host if hit.kind == "error" else job.site.etcd.outage.host for hit in job.hits
              if hit.call.stage == "remove-probe"}
     if any(hit.fault == "old-returns" for hit in job.hits):

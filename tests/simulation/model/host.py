@@ -198,7 +198,7 @@ class Host:
 
     def unlock(self, request: Json) -> None:
         """The snapshots stay, for "dhetcd rollback"."""
-        self.outcome = request["outcome"]
+        self.outcome = request.get("outcome")  # A host that took no part in the job is told none.
         self.lock, self.completed, self.has_package, self.undone = {}, set(), False, False
         if self.number == local.HOST:
             local.store_outcome(request["outcome"])

@@ -52,6 +52,8 @@ def check_host(host: Host, files: Files, added: bool) -> None:
     name = f"dh{host.number}"
     require(not host.lock, f"{name} is still locked")
     require(host.files == files, f"{name} has {host.files} instead of {files}")
+    if host.has_left() and not host.knows_plan:
+        return  # The job has locked this host only to stop its dead member.
     require((host.outcome == "succeeded") == added, f"{name} has recorded the outcome {host.outcome}")
 
 

@@ -58,6 +58,7 @@ SCENARIOS = {
     "remove-dead-etcd": Scenario(3, 3, "remove", leaves=3, etcd_dead=True),
     "replace": Scenario(3, 4, "replace", leaves=4),
     "replace-dead": Scenario(3, 4, "replace", leaves=4, dead=True),
+    "replace-dead-etcd": Scenario(3, 4, "replace", leaves=4, etcd_dead=True),
     "replace-install": Scenario(3, 4, "replace-install", leaves=4, lacks_etcd=True),
     "replace-install-dead": Scenario(3, 4, "replace-install", leaves=4, dead=True, lacks_etcd=True),
     "replace-install-once": Scenario(3, 4, "replace-install", leaves=4, dead=True),
