@@ -182,7 +182,7 @@ static const struct {
         { "host-awaited",
           "10.0.0.9",
           "peer port answers",
-          "dhetcd abandon 10.0.0.9",
+          "systemctl disable --now dh-etcd",
           false,
           { { "awaited", "'10.0.0.9'" } } },
         { "former-member",

@@ -223,12 +223,14 @@ void check_awaited_runs(Examiner *e) {
                 return;
 
         STRV_FOREACH (address, e->view->awaited_running)
-                finding_command(finding_add(e, *address, NULL,
-                                            "a job has gone on without this member, its peer port answers, and it has "
-                                            "not been stopped",
-                                            advise("For details, run", "journalctl -u " HISTORY_UNIT)),
-                                NULL, "dhetcd abandon %s", *address,
-                                advise_text("if the address belongs to another machine by now"));
+                finding_command(
+                        finding_add(e, *address, NULL,
+                                    "a job has gone on without this member, its peer port answers, and it has "
+                                    "not been stopped",
+                                    advise("For details, run", "journalctl -u " HISTORY_UNIT)),
+                        *address, "systemctl disable --now " DH_ETCD_UNIT,
+                        advise_text("if its dhetcd is too old or unreachable, and no client uses that member"),
+                        advise("If the address belongs to another machine by now", "dhetcd abandon %s", *address));
 }
 
 void check_removed_enabled(Examiner *e, const ViewHost *h) {

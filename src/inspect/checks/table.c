@@ -75,7 +75,7 @@ const Check checks[] = {
           "Anyone who can connect to etcd can read and change all data without a password", .once = check_auth },
         { "host-behind",          "warning", { W, _, _, W, _, _, W, _, W, _, _, _ }, -EUCLEAN,
           "A host has missed a change of the cluster", .host = check_host_behind },
-        { "host-awaited",         "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+        { "host-awaited",         "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
           "etcd is running at the address of a former member whose host is unreachable", .once = check_awaited_runs },
         { "former-member",        "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
           "This host's member was removed, but is still started at boot", .host = check_removed_enabled },
