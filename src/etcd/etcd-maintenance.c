@@ -182,7 +182,7 @@ int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
         if (r < 0)
                 return r;
         if (!answer->header)
-                return etcd_malformed(endpoint, ETCD_KV "Range", "no header", reterr);
+                return etcd_malformed(endpoint, q.method, "no header", reterr);
         *ret = (EtcdHash){
                 .hash = answer->hash,
                 .compact_revision = answer->compact_revision,
