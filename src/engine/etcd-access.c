@@ -113,14 +113,11 @@ static int fetch_certificate(Work *w, const char *name, Error **reterr) {
         _cleanup_(host_client_freep) HostClient *client = NULL;
         _cleanup_certificates_ Certificates list = {};
         _cleanup_(host_facts_done) HostFacts facts = {};
-        SshOptions ssh = work_ssh_options(w);
         char address[ADDRESS_MAX];
         const char *host = name_has_one_address(name, address) ? address : name;
         int r;
 
-        r = host_client_new(host, streq(name, "localhost") || address_is_local(host) > 0, &ssh, w->cancel_fd, &client);
-        if (r < 0)
-                return r;
+        client = work_new_client(w, host, streq(name, "localhost") || address_is_local(host) > 0);
         r = host_describe(client, CALL_TIMEOUT, &facts, reterr);
         if (r < 0)
                 return r;

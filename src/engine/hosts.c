@@ -16,7 +16,6 @@ void skip_step(Error **ret_why, const char *why) {
 
 int describe_address(Work *w, const char *address, HostFacts *ret) {
         _cleanup_(host_client_freep) HostClient *client = NULL;
-        SshOptions ssh = work_ssh_options(w);
         int r;
 
         if (address_check(address) < 0)
@@ -26,10 +25,7 @@ int describe_address(Work *w, const char *address, HostFacts *ret) {
         if (on_installation_host() && address_is_local(address) <= 0)
                 return 0;
 
-        r = host_client_new(address, address_is_local(address) > 0, &ssh, w->cancel_fd, &client);
-        if (r < 0)
-                return r;
-
+        client = work_new_client(w, address, address_is_local(address) > 0);
         r = host_describe(client, CALL_TIMEOUT, ret, NULL);
         if (r == -ECANCELED)
                 return r;
@@ -223,13 +219,7 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
 }
 
 int describe_this_host(const Work *w, HostFacts *ret, Error **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
-        SshOptions ssh = work_ssh_options(w);
-        int r;
-
-        r = host_client_new("this host", /* local= */ true, &ssh, w->cancel_fd, &own);
-        if (r < 0)
-                return r;
+        _cleanup_(host_client_freep) HostClient *own = work_new_client(w, "this host", /* local= */ true);
 
         return host_describe(own, CALL_TIMEOUT, ret, reterr);
 }

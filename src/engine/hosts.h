@@ -9,7 +9,7 @@
 void skip_step(Error **ret_why, const char *why);
 
 /* Calls Describe on a host that need not be in the roster, and may not have dhetcd. Returns 1 if it has answered, 0 if
- * not, and a negative errno only for a cancellation or a local failure. */
+ * not, and -ECANCELED after a cancellation. */
 int describe_address(Work *w, const char *address, HostFacts *ret) _must_check_;
 
 /* What is done to one host. It runs beside the others of its kind, each in a thread: it may use the host's client, and

@@ -38,13 +38,9 @@ int other_job_can_end(const char *host, const char *job, const char *coordinator
 }
 
 static bool is_unreachable(const Work *w, const char *address) {
-        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_client_freep) HostClient *client = work_new_client(w, address, /* local= */ false);
         _cleanup_(host_facts_done) HostFacts facts = {};
-        SshOptions ssh = work_ssh_options(w);
         int r;
-
-        if (host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client) < 0)
-                return false;
 
         r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
         return r == -EHOSTUNREACH || r == -ETIMEDOUT;

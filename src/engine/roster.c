@@ -98,11 +98,18 @@ SshOptions work_ssh_options(const Work *w) {
         };
 }
 
+HostClient *work_new_client(const Work *w, const char *address, bool local) {
+        SshOptions ssh = work_ssh_options(w);
+        HostClient *client = NULL;
+
+        (void) (host_client_new(address, local, &ssh, w->cancel_fd, &client) < 0);
+        assert(client);
+        return client;
+}
+
 int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
                   const char *client_url, uint64_t member_id, Host **ret) {
-        SshOptions ssh = work_ssh_options(w);
         Host *h;
-        int r;
 
         w->roster.hosts = xreallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host));
         h = w->roster.hosts + w->roster.n_hosts++;
@@ -124,9 +131,7 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
         else if (member_id != 0 && h->role != ROLE_LEAVING)
                 h->role = ROLE_MEMBER;
         h->this_host = address_is_local(address) > 0;
-        r = host_client_new(address, h->this_host, &ssh, w->cancel_fd, &h->client);
-        if (r < 0)
-                return r;
+        h->client = work_new_client(w, address, h->this_host);
 
         *ret = h;
         return 0;

@@ -111,6 +111,9 @@ Host *roster_next(const Roster *roster, HostSet set, const Host *previous);
         for (Host *h = roster_next(&(w)->roster, set, NULL); h; h = roster_next(&(w)->roster, set, h))
 SshOptions work_ssh_options(const Work *w); /* borrows from the configuration */
 
+/* Creates a client with the job's ssh settings. If they or the address are invalid, its calls fail. Caller frees. */
+HostClient *work_new_client(const Work *w, const char *address, bool local);
+
 /* Adds a host with its client; strings are copied. Pointers to other hosts are not valid afterwards. */
 int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
                   const char *client_url, uint64_t member_id, Host **ret) _must_check_;

@@ -139,12 +139,9 @@ static int inspect_once(Work *w, void *userdata, Error **reterr) {
         const InstallNotes notes = NOTES(w, install_notes);
         MembersBefore *ret = userdata;
         ProcessHosts *hosts = &ret->hosts;
-        int r;
 
         members_before_done(ret);
-        r = process_hosts_open_noted(w, hosts);
-        if (r < 0)
-                return r;
+        process_hosts_open_noted(w, hosts);
 
         ret->facts = pool_calloc(&hosts->pool, hosts->n, sizeof(HostFacts));
 

@@ -34,12 +34,10 @@ static void list_members(const Work *w, BackupManifest *manifest) {
 
 /* A host without a member has no settings. Nor has one whose settings name a file that cannot be read. */
 static json_t *read_settings(Work *w) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
-        SshOptions ssh = work_ssh_options(w);
+        _cleanup_(host_client_freep) HostClient *own = work_new_client(w, "this host", /* local= */ true);
         json_t *settings = NULL;
 
-        if (host_client_new("this host", /* local= */ true, &ssh, w->cancel_fd, &own) < 0 ||
-            host_settings(own, w->job, CALL_TIMEOUT, &settings, NULL) < 0)
+        if (host_settings(own, w->job, CALL_TIMEOUT, &settings, NULL) < 0)
                 return NULL;
         return settings;
 }

@@ -30,36 +30,28 @@ void holders_done(Holders *all) {
         all->n_items = 0;
 }
 
-static int add_holder(const Work *w, Holders *all, const char *address) {
-        SshOptions ssh = work_ssh_options(w);
+static void add_holder(const Work *w, Holders *all, const char *address) {
         Holder *added = all->items + all->n_items;
 
         FOREACH_HOLDER (h, all)
                 if (streq(h->address, address))
-                        return 0;
+                        return;
         if (all->n_items == HOLDERS_MAX)
-                return 0;
+                return;
 
         *added = (Holder){ .address = xstrdup(address) };
         all->n_items++;
-        return host_client_new(address, /* local= */ added == all->items, &ssh, w->cancel_fd, &added->client);
+        added->client = work_new_client(w, address, /* local= */ added == all->items);
 }
 
 int holders_open(const Work *w, char *const *addresses, Holders *ret) {
         char own[256];
-        int r;
 
-        r = add_holder(w, ret, host_own_address(own));
-        if (r < 0)
-                return r;
+        add_holder(w, ret, host_own_address(own));
 
-        STRV_FOREACH (address, addresses) {
-                if (address_check(*address) < 0 || address_is_local(*address) > 0)
-                        continue;
-                r = add_holder(w, ret, *address);
-                if (r < 0)
-                        return r;
-        }
+        STRV_FOREACH (address, addresses)
+                if (address_check(*address) >= 0 && address_is_local(*address) <= 0)
+                        add_holder(w, ret, *address);
         return 0;
 }
 

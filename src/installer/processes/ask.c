@@ -32,25 +32,17 @@ void process_hosts_done(ProcessHosts *hosts) {
         *hosts = (ProcessHosts){};
 }
 
-static int open_process_host(Work *w, ProcessHost *host) {
+static void open_process_host(Work *w, ProcessHost *host) {
         const Host *known = work_find_host(w, host->address);
-        SshOptions ssh = work_ssh_options(w);
-        int r;
 
-        if (known) {
+        if (known)
                 host->client = known->client;
-                return 0;
-        }
-
-        r = host_client_new(host->address, address_is_local(host->address) > 0, &ssh, w->cancel_fd, &host->own_client);
-        if (r < 0)
-                return r;
-
-        host->client = host->own_client;
-        return 0;
+        else
+                host->client = host->own_client =
+                        work_new_client(w, host->address, address_is_local(host->address) > 0);
 }
 
-static int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret) {
+static void process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret) {
         size_t n = strv_length(addresses);
 
         assert(ret && ret->n == 0);
@@ -61,24 +53,20 @@ static int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret
 
         for (ret->n = 0; ret->n < n; ret->n++) {
                 const char *address = pool_strdup(&ret->pool, addresses[ret->n]);
-                int r;
 
                 ret->items[ret->n] = (ProcessHost){ .address = address, .wanted = true };
                 ret->facts[ret->n] = (DeephavenFacts){ .host = address, .silent = true, .error = "it was not queried" };
-                r = open_process_host(w, ret->items + ret->n);
-                if (r < 0)
-                        return r;
+                open_process_host(w, ret->items + ret->n);
         }
-        return 0;
 }
 
-int process_hosts_open_noted(Work *w, ProcessHosts *ret) {
+void process_hosts_open_noted(Work *w, ProcessHosts *ret) {
         const InstallNotes notes = NOTES(w, install_notes);
         _cleanup_strv_ char **addresses = NULL;
 
         FOREACH_ITEM (host, &notes, deephaven_before)
                 strv_append(&addresses, host->host ?: "?");
-        return process_hosts_open(w, addresses, ret);
+        process_hosts_open(w, addresses, ret);
 }
 
 static int call_wanted_hosts(ProcessHosts *hosts, void (*function)(void *call)) {
@@ -175,9 +163,7 @@ int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const
         bool has_login = job_has_login(w) && w->revert == REVERT_NONE;
         int r;
 
-        r = process_hosts_open(w, addresses, ret);
-        if (r < 0)
-                return r;
+        process_hosts_open(w, addresses, ret);
 
         for (size_t i = 0; i < ret->n; i++) {
                 ret->items[i].wanted = i < n_own;

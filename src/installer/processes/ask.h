@@ -27,7 +27,7 @@ typedef struct ProcessHosts {
 void process_hosts_done(ProcessHosts *hosts);
 
 /* Opens the hosts whose answers from before the job are noted, in that order. */
-int process_hosts_open_noted(Work *w, ProcessHosts *ret) _must_check_;
+void process_hosts_open_noted(Work *w, ProcessHosts *ret);
 
 /* These call the wanted hosts at once. A host that does not answer is no error. */
 int process_hosts_ask(ProcessHosts *hosts) _must_check_;

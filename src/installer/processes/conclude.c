@@ -231,10 +231,7 @@ int processes_conclude(Work *w, TxnState state, Error **reterr) {
         _cleanup_(conclusion_done) Conclusion c = {};
         int r;
 
-        r = service_watch_open(w, &c.watch);
-        if (r < 0)
-                return 0;
-
+        service_watch_open(w, &c.watch);
         r = settle_services(&c, state);
         if (r == -ESHUTDOWN && state == TXN_STUCK)
                 return 0;
@@ -258,8 +255,10 @@ bool processes_start_early(Work *w) {
 
         if (!job_starts_services(w) || !job_has_run_installer(w) || txn_stuck_since(w->transaction) > 0)
                 return false;
-        if (host_goes_down() || service_watch_open(w, &c.watch) < 0)
+        if (host_goes_down())
                 return false;
+
+        service_watch_open(w, &c.watch);
 
         /* The rollback is incomplete, so the services are started under the same conditions as for a stuck job. */
         if (look_and_start(&c, TXN_STUCK, /* skip_silent= */ true) >= 0 && c.ended_usec > 0)
@@ -272,10 +271,7 @@ int processes_renew_baseline(Work *w, Error **reterr) {
         _cleanup_free_ DeephavenFacts *baseline = NULL;
         int r;
 
-        r = service_watch_open(w, &s);
-        if (r < 0)
-                return r;
-
+        service_watch_open(w, &s);
         r = service_watch_ask_first(&s, /* skip_silent= */ false);
         if (r < 0)
                 return r;
@@ -294,10 +290,7 @@ int processes_note_now(Work *w) {
         _cleanup_(conclusion_done) Conclusion c = {};
         int r;
 
-        r = service_watch_open(w, &c.watch);
-        if (r < 0)
-                return r;
-
+        service_watch_open(w, &c.watch);
         r = service_watch_ask_first(&c.watch, /* skip_silent= */ false);
         if (r < 0)
                 return r;

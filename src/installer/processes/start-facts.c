@@ -106,7 +106,9 @@ bool services_could_be_started(Work *w) {
         gather(w, TXN_FAILED, /* foresees= */ true, &facts);
         if (start_facts_find_veto(&facts))
                 return false;
-        if (service_watch_open(w, &s) < 0 || service_watch_ask_first(&s, /* skip_silent= */ false) < 0)
+
+        service_watch_open(w, &s);
+        if (service_watch_ask_first(&s, /* skip_silent= */ false) < 0)
                 return false;
         return processes_may_start(&facts, &s.answers, &why);
 }

@@ -16,14 +16,11 @@ static void load_handled(ServiceWatch *s) {
         s->n_handled = notes.n_handled_services;
 }
 
-int service_watch_open(Work *w, ServiceWatch *ret) {
+void service_watch_open(Work *w, ServiceWatch *ret) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        int r;
 
         ret->work = w;
-        r = process_hosts_open_noted(w, &ret->hosts);
-        if (r < 0)
-                return r;
+        process_hosts_open_noted(w, &ret->hosts);
 
         ret->answers = (Comparison){ NOTES(w, install_notes).deephaven_before, ret->hosts.facts, ret->hosts.n,
                                      job_has_run_installer(w) };
@@ -34,7 +31,6 @@ int service_watch_open(Work *w, ServiceWatch *ret) {
 
         ret->deadline = now_boot() + PROCESSES_LIMIT;
         load_handled(ret);
-        return 0;
 }
 
 void service_watch_done(ServiceWatch *s) {

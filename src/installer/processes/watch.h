@@ -22,7 +22,7 @@ typedef struct ServiceWatch {
         size_t n_handled;
 } ServiceWatch;
 
-int service_watch_open(Work *w, ServiceWatch *ret) _must_check_;
+void service_watch_open(Work *w, ServiceWatch *ret);
 void service_watch_done(ServiceWatch *s);
 
 /* Returns whether monit has answered on any host before the job. */
