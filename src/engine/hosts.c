@@ -85,21 +85,21 @@ bool others_were_asked(const Work *w) {
 
 /* ---- what they print ---- */
 
-static int relay(Work *w, Host *h, const char *step, const char *script) {
+static void relay(Work *w, Host *h, const char *step, const char *script) {
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, w->job, step, script);
         _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **lines = NULL;
         int r;
 
         if (json_has_string(h->relayed, unit))
-                return 0;
+                return;
         r = host_script_output(h->client, w->job, step, script, CALL_TIMEOUT, &lines, &why);
         if (r < 0)
                 work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, h, "The output of a script is incomplete here: %s",
                            CAUSE(why, r), advise_on(h->address, "For the full output, run", "journalctl -u %s", unit));
         else
                 work_relay(w, h, unit, lines);
-        return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -EILSEQ : 0;
+        json_array_append_new(h->relayed, json_string(unit));
 }
 
 /* A step may do the work of the next one early, as "trust-new-ca" does for "unpack". */
@@ -111,19 +111,17 @@ static bool may_have_run(const Work *w, size_t i) {
 }
 
 static int relay_host(Work *w, Host *h, Error **reterr) {
-        int r = 0;
-
         if (!h->relayed)
                 h->relayed =
                         json_deep_copy(json_object_get(NOTES(w, engine_notes).relayed, h->address)) ?: json_array();
-        for (size_t i = 0; i < w->steps.n && r >= 0; i++) {
+        for (size_t i = 0; i < w->steps.n; i++) {
                 const Step *s = w->steps.steps[i];
                 const char *const *script = work_changes(s, h) && may_have_run(w, i) ? s->scripts : NULL;
 
-                for (; script && *script && r >= 0; script++)
-                        r = relay(w, h, s->name, *script);
+                for (; script && *script; script++)
+                        relay(w, h, s->name, *script);
         }
-        return r;
+        return 0;
 }
 
 /* This host's output is in its journal already. During a rollback, other hosts are queried only once they are

@@ -34,7 +34,7 @@ static void append_for_node(StepList *l, const Step *s, unsigned node, bool last
 }
 
 void plan_expand(const Plan *plan, size_t nodes, StepList *ret) {
-        _cleanup_(step_list_done) StepList l = {};
+        StepList l = {};
         unsigned i = 0, end;
 
         while (i < plan->n) {
@@ -50,5 +50,4 @@ void plan_expand(const Plan *plan, size_t nodes, StepList *ret) {
                 i = end;
         }
         *ret = l;
-        l = (StepList){};
 }

@@ -79,7 +79,6 @@ Advice *advise_option(const Request *request, const char *host, const char *extr
 
 int request_drop_nodes(Request *request, char *const *dropped) {
         _cleanup_strv_ char **rest = NULL;
-        char **kept;
 
         if (strv_length(dropped) == 0)
                 return 0;
@@ -90,9 +89,7 @@ int request_drop_nodes(Request *request, char *const *dropped) {
         if (!rest)
                 return -EINVAL;
 
-        kept = pool_take_strv(&request->pool, TAKE_PTR(rest));
-
-        request->nodes = kept;
+        request->nodes = pool_take_strv(&request->pool, TAKE_PTR(rest));
         return 0;
 }
 

@@ -130,8 +130,8 @@ const Step *work_step(const Work *w, const Step *of_plan, unsigned node) {
 
 int work_drop_members(Work *w, Error **reterr) {
         char *const *members = NOTES(w, job_notes).already_members;
-        _cleanup_(step_list_done) StepList steps = {};
         size_t before = strv_length(w->request->nodes);
+        StepList steps;
         int r;
 
         r = request_drop_nodes((Request *) w->request, members);
@@ -147,7 +147,6 @@ int work_drop_members(Work *w, Error **reterr) {
 
         step_list_done(&w->steps);
         w->steps = steps;
-        steps = (StepList){};
         return 0;
 }
 

@@ -40,9 +40,8 @@ static int describe_problems(const ClientServer *servers, size_t n, bool unliste
         }
 
         json_object_foreach (groups, endpoints, group) {
-                _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
+                _cleanup_free_ char *hosts = join_hosts(group), *text = format("%s %s %s", hosts, verb, endpoints);
 
-                text = format("%s %s %s", hosts, verb, endpoints);
                 strv_append(ret, text);
         }
         return 0;

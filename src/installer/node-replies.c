@@ -74,10 +74,9 @@ static int check_cluster(const ClusterStatus *cluster, Error **reterr) {
 int cluster_reply_parse(const char *output, ClusterStatus *ret, Error **reterr) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         _cleanup_free_ char *reply = unfold_reply(output);
-        _cleanup_json_ json_t *json = NULL;
+        _cleanup_json_ json_t *json = json_loads(reply, JSON_REJECT_DUPLICATES, NULL);
         int r;
 
-        json = json_loads(reply, JSON_REJECT_DUPLICATES, NULL);
         if (!json_is_object(json) || cluster_status_read(json, &cluster, NULL) < 0)
                 return explain_missing_reply(output, reterr);
 

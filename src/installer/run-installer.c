@@ -80,13 +80,12 @@ const char *program_ssh_agent(const Work *w, const Installer *i) {
 
 static void keep_output(ProgramEnd *end, const char *line) {
         size_t size = end->output_size + strlen(line) + 1;
-        char *grown = size < OUTPUT_SIZE_MAX ? xrealloc(end->output, size + 1) : NULL;
 
-        if (!grown)
+        if (size >= OUTPUT_SIZE_MAX)
                 return;
 
-        (void) stpcpy(stpcpy(grown + end->output_size, line), "\n");
-        end->output = grown;
+        end->output = xrealloc(end->output, size + 1);
+        (void) stpcpy(stpcpy(end->output + end->output_size, line), "\n");
         end->output_size = size;
 }
 

@@ -131,10 +131,9 @@ int install_note_preparation(const Work *w, Error **reterr) {
 
 /* Once the expected failure has occurred, the next run is the last one, and must not expect it again. */
 static int note_run(const Work *w, const char *upgrade, bool failed_as_expected, Error **reterr) {
-        _cleanup_(job_options_done) JobOptions options = {};
         InstallerRun run = describe_run(w);
+        _cleanup_(job_options_done) JobOptions options = job_options_copy(&run.options);
 
-        options = job_options_copy(&run.options);
         if (failed_as_expected)
                 job_options_remove(&options, "expect");
 

@@ -205,7 +205,6 @@ int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) 
                                                  : "is new",
                               what ?: "");
                 strv_append(&differences, text);
-                r = 0;
         }
         if (r < 0)
                 return r;

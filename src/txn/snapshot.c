@@ -82,8 +82,7 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
         for (size_t i = 0; i < t->n; i++) {
                 const TreeEntry *e = t->entries + i;
 
-                if (json_array_append_new(contents, tree_is_there(e) ? json_string(e->content) : json_null()) < 0)
-                        return -EILSEQ;
+                json_array_append_new(contents, tree_is_there(e) ? json_string(e->content) : json_null());
         }
 
         if (t->n_omitted > 1)
@@ -201,12 +200,11 @@ int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) {
         STRV_FOREACH (path, all) {
                 char *suffix = strstr(strrchr(*path, '/'), SNAPSHOT_MADE);
 
-                if (r < 0 || made != (suffix != NULL))
+                if (made != (suffix != NULL))
                         continue;
                 if (suffix)
                         *suffix = '\0';
                 strv_append(&list, *path);
-                r = 0;
         }
         if (r >= 0)
                 *ret = TAKE_PTR(list);
@@ -339,10 +337,8 @@ int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE],
         if (r < 0)
                 return r;
         strcpy(ret_digest, info.digest);
-        if (ret_note) {
+        if (ret_note)
                 *ret_note = copy_or_null(info.note);
-                return 0;
-        }
         return 0;
 }
 

@@ -39,10 +39,8 @@ Tree *tree_free(Tree *t) {
 
 static void append_tree_entry(Tree *t, const char *path) {
         if (t->n == t->room) {
-                size_t room = 2 * t->room + 64;
-
-                t->entries = xreallocarray(t->entries, room, sizeof(TreeEntry));
-                t->room = room;
+                t->room = 2 * t->room + 64;
+                t->entries = xreallocarray(t->entries, t->room, sizeof(TreeEntry));
         }
         t->entries[t->n++] = (TreeEntry){ .path = xstrdup(path) };
 }
@@ -375,10 +373,8 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
         r = inspect_and_copy(w, from, to, name, &fd);
         if (depth > 0 && (r == 0 || r == -EAGAIN || r == -EBADFD || r == -EFBIG)) {
                 drop_last(w->tree);
-                if (r == -EAGAIN || r == -EFBIG) {
+                if (r == -EAGAIN || r == -EFBIG)
                         note_omission(w->tree, path, r == -EAGAIN ? "it keeps changing" : "too large");
-                        return 0;
-                }
                 return 0;
         }
         e = w->tree->entries + w->tree->n - 1;
@@ -415,8 +411,7 @@ static int walk_root(Walk *w, const char *at, const char *root) {
                         return fail(w->reterr, r < 0 ? r : -errno, "%s cannot be created: %s", to_path,
                                     strerror(r < 0 ? -r : errno));
         }
-        if (r >= 0)
-                r = walk_tree(w, from, to, root + n + 1, root, 0);
+        r = walk_tree(w, from, to, root + n + 1, root, 0);
         return r >= 0 && w->copy && w->copy->sync && fsync(to) < 0 ? -errno : r;
 }
 

@@ -91,14 +91,13 @@ static void restore_errors(TxnRecord *record, Pool **pool) {
 }
 
 int txn_records_add(TxnRecords *records, json_t *json) {
-        TxnRecord *items, *record;
+        TxnRecord *record;
         int r;
 
-        items = xreallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
-        records->items = items;
+        records->items = xreallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
         pool_take_json(&records->pool, json_incref(json));
 
-        record = items + records->n_items;
+        record = records->items + records->n_items;
         r = record_read(txn_record_type(), json, &records->pool, record, NULL);
         if (r < 0)
                 return r;
@@ -136,7 +135,6 @@ static int parse_line(const char *line, size_t size, const char *previous, json_
                       char ret_sum[static SUM_DIGITS + 1]) {
         _cleanup_json_ json_t *record = NULL;
         char sum[SUM_DIGITS + 1];
-        json_error_t error;
         size_t body;
 
         if (size <= SUM_SUFFIX_SIZE)
@@ -149,9 +147,7 @@ static int parse_line(const char *line, size_t size, const char *previous, json_
         if (memcmp(line + size - 2 - SUM_DIGITS, sum, SUM_DIGITS) != 0)
                 return -EBADMSG;
 
-        record = json_loadb(line, size, JSON_REJECT_DUPLICATES, &error);
-        if (!record)
-                json_error_code(&error);
+        record = json_loadb(line, size, JSON_REJECT_DUPLICATES, NULL);
         if (!record || json_integer_value(json_object_get(record, "seq")) != seq ||
             !json_is_string(json_object_get(record, "type")))
                 return -EBADMSG;
@@ -275,7 +271,6 @@ int txn_log_open(const char *dir, bool create, TxnLog **ret, Error **reterr) {
         size_t size;
         int r;
 
-        l->fd = -EBADF;
         l->path = log_path(dir);
 
         l->fd = open(l->path, O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW | (create ? O_CREAT : 0), 0600);

@@ -55,10 +55,8 @@ static void load_progress(Txn *t) {
 }
 
 void txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
-        StepProgress *progress = xcalloc(n, sizeof(StepProgress));
-
         free(t->progress);
-        t->progress = progress;
+        t->progress = xcalloc(n, sizeof(StepProgress));
         t->steps = steps;
         t->n_steps = n;
         t->at = 0;

@@ -128,17 +128,16 @@ static bool has_ended(Proof *p, int *ret_status) {
         return true;
 }
 
-static int read_output(char ***ret) {
+static void read_output(char ***ret) {
         _cleanup_close_ int fd = open(OUTPUT, O_RDONLY | O_CLOEXEC);
         _cleanup_free_ char *text = xcalloc(1, OUTPUT_SIZE_MAX + 1);
         char *saved = NULL;
 
         if (fd < 0 || read(fd, text, OUTPUT_SIZE_MAX) < 0)
-                return -errno;
+                return;
 
         for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
                 strv_append(ret, line);
-        return 0;
 }
 
 /* Returns -EREMOTEIO only if the program itself reports damage. Such a report may contain keys, so it goes to the
@@ -149,7 +148,7 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
         struct statvfs fs;
         size_t n;
 
-        (void) read_output(&lines);
+        read_output(&lines);
         n = strv_length(lines);
         for (size_t i = n > JOURNAL_LINES ? n - JOURNAL_LINES : 0; i < n; i++)
                 fprintf(stderr, "%s\n", lines[i]);

@@ -255,7 +255,7 @@ static char *describe_report(const View *v, bool changed_members) {
         _cleanup_strv_ char **lines = NULL;
         _cleanup_free_ char *warning = NULL;
 
-        assert_int_equal(restart_report_build(v, changed_members, /* gone= */ NULL, &report), 0);
+        restart_report_build(v, changed_members, /* gone= */ NULL, &report);
         warning = job_describe_warning(
                 &(JobView){ .notes.deephaven = &(DeephavenNote){ .needs_restart = report.urgent,
                                                                  .n_needs_restart = report.n_urgent } });
@@ -347,11 +347,11 @@ static void test_gone_host_is_left_out(void **state) {
         DeephavenFacts *nodes = make_view(&(Scenario){ { ADDITION }, A, .reinstalled = true, .job = "00000001" }, &v);
 
         nodes[v.n_further_nodes++] = (DeephavenFacts){ .host = OUTSIDE, .silent = true };
-        assert_int_equal(restart_report_build(&v, true, (char *[]){ OUTSIDE, NULL }, &report), 0);
+        restart_report_build(&v, true, (char *[]){ OUTSIDE, NULL }, &report);
         assert_int_equal(report.tasks.n, 0);
 
         restart_report_done(&report);
-        assert_int_equal(restart_report_build(&v, true, (char *[]){ B, NULL }, &report), 0);
+        restart_report_build(&v, true, (char *[]){ B, NULL }, &report);
         assert_true(tasks_have_id(&report.tasks, "restart"));
 }
 

@@ -185,8 +185,6 @@ static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool co
         uint64_t size = configuration ? CONFIGURATION_SIZE_MAX : b->about.bytes;
         int r;
 
-        if (!request)
-                return -EILSEQ;
         r = scratch_file_open(BACKUP_HOME(w->config), ret, reterr);
         if (r < 0)
                 return r;
@@ -218,8 +216,6 @@ static int send_part_of_copy(Work *w, Holder *from, Holder *to, const StoredBack
         const char *path = own;
         struct stat st;
 
-        if (!request)
-                return -EILSEQ;
         if (from) {
                 int r = fetch_part_of_copy(w, from, b, configuration, &fetched, reterr);
                 if (r < 0)

@@ -19,9 +19,6 @@ static void tell(EventKind kind, const char *job, const char *address, char *own
         const char *event = kind == EVENT_MEMBER_STOPPED ? "member-stopped" : "host-returned";
         _cleanup_free_ char *text = owned_text;
 
-        if (!text)
-                return;
-
         log_event(kind, LOG_WARNING, &(EventContext){ .job = job, .host = address }, "%s", text);
         if (outbox_put(&(Notification){ .event = event, .text = text }, NULL) > 0 && sd_bus_open_system(&bus) >= 0)
                 (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL, NULL,

@@ -118,11 +118,9 @@ bool is_old_member(const Work *w, const EtcdMember *m) {
 }
 
 int choose_old_member(Work *w, const EtcdMember *m) {
-        _cleanup_free_ char *endpoint = NULL;
+        _cleanup_free_ char *endpoint = etcd_member_endpoint(m);
         Host *h;
         int r;
-
-        endpoint = etcd_member_endpoint(m);
 
         r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
         if (r < 0)

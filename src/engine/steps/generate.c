@@ -48,8 +48,6 @@ static char **all_nodes(const Work *w) {
 static int package_covers(Work *w, const PackageInfo *package, Error **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
 
-        if (!nodes)
-                return -ENOENT;
         if (strv_length(package->nodes) == 0) /* only the packager can tell, when the new nodes unpack it */
                 return 1;
         if (!streq(package->cluster_id, w->roster.cluster_id))

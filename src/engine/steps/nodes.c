@@ -67,15 +67,12 @@ static NodeRecord *add_node(MembershipRecord *m, const char *address, bool left,
 
 /* A member may advertise several client URLs. Endpoints get the one at its own address, or else the first that is not
  * on the loopback interface. */
-static int add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
+static void add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
         _cleanup_strv_ char **urls = NULL;
-        int r;
 
         add_name(m, node, h->facts.hostname ?: h->hostname);
 
-        r = endpoints_split(h->client_url ?: "", &urls);
-        if (r < 0)
-                return r;
+        (void) (endpoints_split(h->client_url ?: "", &urls) > 0); /* Invalid entries are left out. */
 
         STRV_FOREACH (url, urls) {
                 char host[HOST_MAX];
@@ -90,7 +87,6 @@ static int add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
 
                 node->url = pool_strdup(&m->pool, *url);
         }
-        return 0;
 }
 
 /* This host's CAFile= may have the CA that a member's own files lack. */
@@ -150,9 +146,7 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
                 node = add_node(ret, h->address, gone, resolved);
                 node->joins = h->joins > 0;
 
-                r = add_urls(ret, node, h);
-                if (r < 0)
-                        return r;
+                add_urls(ret, node, h);
                 if (gone || (h->joins > 0 && moment != NODES_AFTER_JOB))
                         continue;
 
@@ -168,12 +162,9 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
 void nodes_removed_by_jobs(MembershipRecord *ret) {
         _cleanup_(history_done) History history = {};
         _cleanup_json_ json_t *resolved = NULL;
-        int r;
 
         *ret = (MembershipRecord){};
-        r = history_load(HISTORY_PATH, &history, NULL);
-        if (r < 0) /* A check reports a damaged history. */
-
+        if (history_load(HISTORY_PATH, &history, NULL) < 0) /* A check reports a damaged history. */
                 return;
 
         make_room(ret, history.last.n_hosts);
@@ -211,10 +202,7 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
         make_room(ret, w->roster.n_hosts + (entries ? entries->n : 0));
 
         node = add_node(ret, own->address, /* left= */ false, resolved);
-
-        r = add_urls(ret, node, own);
-        if (r < 0)
-                return r;
+        add_urls(ret, node, own);
 
         r = add_tls(w, ret, node, own);
         if (r < 0)

@@ -122,7 +122,7 @@ static void add_members(ServerCheck *c, const EtcdMembers *members) {
         }
 }
 
-static int list_targets_before(ServerCheck *c) {
+static void list_targets_before(ServerCheck *c) {
         c->targets = pool_calloc(&c->pool, c->work->roster.n_hosts, sizeof(PortTarget));
 
         FOREACH_HOST (h, c->work, HOSTS_PRESENT) {
@@ -131,10 +131,9 @@ static int list_targets_before(ServerCheck *c) {
 
                 add_target(c, h->address, (char *[]){ h->client_url, NULL }, /* serving= */ host_is_member(h));
         }
-        return 0;
 }
 
-static int list_targets_after(ServerCheck *c) {
+static void list_targets_after(ServerCheck *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         bool has_members = cluster_list_members(c->work, &members) >= 0;
 
@@ -142,7 +141,7 @@ static int list_targets_after(ServerCheck *c) {
         c->targets = pool_calloc(&c->pool, has_members ? members->n : c->nodes->n, sizeof(PortTarget));
         if (has_members) {
                 add_members(c, members);
-                return 0;
+                return;
         }
 
         /* An installation host may be unable to query etcd, but the installer has just checked these nodes. */
@@ -152,7 +151,6 @@ static int list_targets_after(ServerCheck *c) {
 
                 add_target(c, node->addresses[0], /* client_urls= */ NULL, /* serving= */ true);
         }
-        return 0;
 }
 
 /* ---- the test ---- */
@@ -255,7 +253,7 @@ static int log_result(const ServerCheck *c) {
 }
 
 /* With an `obstacle`, no server is contacted, and that text is the reason. */
-static int check_servers(Work *w, int (*list_targets)(ServerCheck *c), const char *obstacle, Error **reterr) {
+static int check_servers(Work *w, void (*list_targets)(ServerCheck *c), const char *obstacle, Error **reterr) {
         _cleanup_(server_check_done) ServerCheck c = { .work = w };
         int r;
 
@@ -269,9 +267,7 @@ static int check_servers(Work *w, int (*list_targets)(ServerCheck *c), const cha
                         keep_earlier_problem(w, server);
                 }
         } else {
-                r = list_targets(&c);
-                if (r < 0)
-                        return r;
+                list_targets(&c);
 
                 r = test_servers(&c);
                 if (r < 0)
@@ -285,7 +281,7 @@ static int check_servers(Work *w, int (*list_targets)(ServerCheck *c), const cha
         return NOTE_LIST(w, job_notes, client_servers, c.servers, c.n_servers, reterr);
 }
 
-static void check_or_warn(Work *w, int (*list_targets)(ServerCheck *c), const char *obstacle) {
+static void check_or_warn(Work *w, void (*list_targets)(ServerCheck *c), const char *obstacle) {
         _cleanup_free_ Error *why = NULL;
         int r;
 

@@ -40,15 +40,12 @@ char *server_endpoints_script(const char *admin) {
         return format("cd /; test \"$(id -u %s)\" -gt 0 && sudo -n -u %s sh -c '" PRINT_ENDPOINTS "'", admin, admin);
 }
 
-/* Returns 0 if an endpoint has an unknown name, which may stand for any member, and 1 otherwise. */
-static int list_addresses(const CnfNodes *nodes, const char *endpoints, char ***ret) {
+/* Returns false if an endpoint has an unknown name, which may stand for any member. */
+static bool list_addresses(const CnfNodes *nodes, const char *endpoints, char ***ret) {
         _cleanup_strv_ char **urls = NULL;
         bool complete = true;
-        int r;
 
-        r = endpoints_split(endpoints, &urls);
-        if (r < 0)
-                return r;
+        (void) (endpoints_split(endpoints, &urls) > 0); /* Invalid entries are left out. */
 
         STRV_FOREACH (url, urls) {
                 char host[HOST_MAX], buffer[ADDRESS_MAX];
@@ -71,33 +68,28 @@ static int list_addresses(const CnfNodes *nodes, const char *endpoints, char ***
         return complete;
 }
 
-static int compare_directory(EndpointsCheck *c, const char *name, const char *endpoints) {
+static void compare_directory(EndpointsCheck *c, const char *name, const char *endpoints) {
         _cleanup_strv_ char **addresses = NULL, **unlisted = NULL;
-        int r;
-
-        r = list_addresses(c->nodes, endpoints, &addresses);
-        if (r < 0)
-                return r;
+        bool complete = list_addresses(c->nodes, endpoints, &addresses);
 
         FOREACH_ITEM (member, c, members)
                 if (!strv_contains(addresses, member->address))
                         strv_append(&unlisted, member->address);
-        if (unlisted && r == 0) {
+        if (unlisted && !complete) {
                 c->any_undecided = true;
-                return 0;
+                return;
         }
 
         /* A directory without any member is unused, or reaches etcd through a load balancer. */
         if (strv_length(unlisted) == c->n_members)
-                return 0;
+                return;
 
         c->any_compared = true;
         STRV_FOREACH (member, unlisted)
                 strv_append_once(&c->unlisted, *member);
         if (!unlisted || strv_length(c->directories) == DIRECTORIES_MAX)
-                return 0;
+                return;
         strv_append_once(&c->directories, shell_word(SHORT(name), "?"));
-        return 0;
 }
 
 static const char *find_gap(const EndpointsCheck *c, const char *output) {
@@ -118,15 +110,12 @@ int server_endpoints_judge(const PortTarget *members, size_t n_members, const Cn
         for (char *rest = copy; rest;) {
                 char *endpoints = strsep(&rest, "\r\n");
                 const char *head = strsep(&endpoints, "/");
-                int r;
 
                 /* The last line is incomplete if the connection was lost. */
                 if (!rest || !endpoints || strncmp(head, DIRECTORY_MARK, strlen(DIRECTORY_MARK)) != 0)
                         continue;
 
-                r = compare_directory(&c, head + strlen(DIRECTORY_MARK), endpoints);
-                if (r < 0)
-                        return r;
+                compare_directory(&c, head + strlen(DIRECTORY_MARK), endpoints);
         }
 
         if (!c.unlisted) {

@@ -153,8 +153,8 @@ static void start_on_host(void *item) {
                            host->start.all ? "monit and all of Deephaven's processes" : names, host->address);
 }
 
-int process_hosts_start(ProcessHosts *hosts) {
-        return call_wanted_hosts(hosts, start_on_host);
+void process_hosts_start(ProcessHosts *hosts) {
+        (void) call_wanted_hosts(hosts, start_on_host);
 }
 
 /* ---- before the job ---- */

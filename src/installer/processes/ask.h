@@ -31,7 +31,7 @@ void process_hosts_open_noted(Work *w, ProcessHosts *ret);
 
 /* These call the wanted hosts at once. A host that does not answer is no error. */
 int process_hosts_ask(ProcessHosts *hosts) _must_check_;
-int process_hosts_start(ProcessHosts *hosts) _must_check_;
+void process_hosts_start(ProcessHosts *hosts);
 
 /* Asks the first `n_own` hosts through dhetcd. Where the job has the installer's login, that asks the silent ones and
  * the further nodes. It runs dh_monit as this host's admin user, or else as `admin`, which may be NULL. */

@@ -45,14 +45,12 @@ void restart_report_done(RestartReport *report) {
 
 /* ---- the processes that certainly need a restart ---- */
 
-static int add_host_task(const View *v, const DeephavenFacts *node, RestartReason reason, bool with_files,
-                         Tasks *tasks) {
+static void add_host_task(const View *v, const DeephavenFacts *node, RestartReason reason, bool with_files,
+                          Tasks *tasks) {
         _cleanup_(restart_group_done) RestartGroup group = {};
-        int r;
 
-        r = restart_group_find(v, node, reason, &group);
-        if (r <= 0)
-                return r;
+        if (restart_group_find(v, node, reason, &group) == 0)
+                return;
 
         if (group.stale_by && with_files)
                 tasks_add_on(tasks, node->host, "clients",
@@ -64,25 +62,18 @@ static int add_host_task(const View *v, const DeephavenFacts *node, RestartReaso
                      format("Restart the Deephaven processes on %s: %s started before %s", node->host, group.list,
                             restart_reason_text(reason)),
                      TAKE_PTR(group.command));
-        return 0;
 }
 
 /* The other processes need the configuration server, so its host comes first. */
-static int add_host_tasks(const View *v, RestartReason reason, bool with_files, Tasks *tasks) {
+static void add_host_tasks(const View *v, RestartReason reason, bool with_files, Tasks *tasks) {
         for (int first = 1; first >= 0; first--)
                 for (size_t i = 0; view_node(v, i); i++) {
                         const DeephavenFacts *node = view_node(v, i);
                         bool has_server = deephaven_find_process(node, "configuration_server");
-                        int r;
 
-                        if (has_server != first)
-                                continue;
-
-                        r = add_host_task(v, node, reason, with_files, tasks);
-                        if (r < 0)
-                                return r;
+                        if (has_server == first)
+                                add_host_task(v, node, reason, with_files, tasks);
                 }
-        return 0;
 }
 
 /* ---- sorting the processes ---- */
@@ -236,26 +227,22 @@ static void add_unchecked_task(const View *v, char *const *gone, Responsibility 
 
 /* ---- the report ---- */
 
-int restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret) {
+void restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret) {
         const Responsibility own = find_responsibility(v, changed_members);
         /* A renewal that creates a CA has its own task for the client files of other hosts. */
         bool with_files = own.only_continued || !(own.reasons & (RESTART_COMING_CA | RESTART_NEW_CA));
         _cleanup_free_ char *behind = NULL;
         Sorted sorted;
-        int r;
 
         *ret = (RestartReport){};
 
         /* These include the restarts that are still due after earlier jobs. */
-        for (RestartReason reason = RESTART_RESTORE; reason > RESTART_ADDITION; reason >>= 1) {
-                r = add_host_tasks(v, reason, with_files, &ret->tasks);
-                if (r < 0)
-                        return r;
-        }
+        for (RestartReason reason = RESTART_RESTORE; reason > RESTART_ADDITION; reason >>= 1)
+                add_host_tasks(v, reason, with_files, &ret->tasks);
         if (own.reasons == 0) {
                 if (a_restart_is_overdue(v))
                         add_unchecked_task(v, gone, own, &ret->tasks);
-                return 0;
+                return;
         }
 
         sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
@@ -272,7 +259,6 @@ int restart_report_build(const View *v, bool changed_members, char *const *gone,
                           NULL);
         add_doubtful_task(&sorted.doubtful, own, &ret->tasks);
         add_unchecked_task(v, gone, own, &ret->tasks);
-        return 0;
 }
 
 /* ---- the view at the end of a job ---- */
@@ -403,9 +389,7 @@ int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, 
 
         list_gone_hosts(w, &history.last, &state, /* is_urgent= */ reasons != MEMBER_REASONS, &gone);
 
-        r = restart_report_build(&v, changed_members, gone, ret);
-        if (r < 0)
-                return r;
+        restart_report_build(&v, changed_members, gone, ret);
 
         if (ret->tasks.n + NOTES(w, install_notes).n_restart_tasks == 0)
                 return 0;

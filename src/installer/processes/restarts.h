@@ -20,7 +20,7 @@ void restart_report_done(RestartReport *report);
 
 /* Works out which processes need a restart, using only the view from the end of the job. The hosts in `gone` are not
  * reported as unchecked. */
-int restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret) _must_check_;
+void restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret);
 
 /* Builds the report from the last answers of the job's hosts, and notes its tasks. If a restart may be necessary,
  * the other nodes of cluster.cnf are queried too. */

@@ -104,12 +104,10 @@ static void choose_on_host(Starter *x, size_t index, ProcessRank rank) {
                 return;
         }
 
-        if (!now->monit_down) {
+        if (now->monit_down)
+                choose_whole_host(x, index, rank);
+        else
                 choose_services(x, index, rank);
-                return;
-        }
-
-        choose_whole_host(x, index, rank);
 }
 
 /* ---- starting ---- */
@@ -154,9 +152,7 @@ static int start_rank(Starter *x, ProcessRank rank) {
         }
 
         s->has_started = true;
-        r = process_hosts_start(&s->hosts);
-        if (r < 0)
-                return r;
+        process_hosts_start(&s->hosts);
 
         r = service_watch_ask(s);
         if (r < 0)
