@@ -35,10 +35,8 @@ static int on_token(const uint8_t *data, size_t size, void *userdata) {
         /* It becomes part of a header: no line ends, nothing unprintable. */
         if (!*answer->token || !etcd_text_ok(answer->token, TOKEN_MAX))
                 r = -EPROTO;
-        else {
+        else
                 c->token = xstrdup(answer->token);
-                r = 0;
-        }
         explicit_bzero(answer->token, strlen(answer->token));
         return r;
 }

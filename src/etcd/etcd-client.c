@@ -80,10 +80,8 @@ void etcd_client_disconnect(EtcdClient *c) {
 }
 
 void etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
-        char **copy = strv_copy(endpoints);
-
         strv_free(c->voters);
-        c->voters = copy;
+        c->voters = strv_copy(endpoints);
 }
 
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, Error **reterr) {

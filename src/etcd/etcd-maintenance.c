@@ -210,7 +210,7 @@ const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool) {
 
         FOREACH_ITEM (alarm, alarms, items)
                 text = pool_format(pool, "%s%s%s at %" PRIx64, text ?: "", text ? "; " : "",
-                                   alarm_name(alarm->type, pool) ?: "alarm", alarm->member_id);
+                                   alarm_name(alarm->type, pool), alarm->member_id);
         return text;
 }
 

@@ -111,10 +111,9 @@ int etcd_member_list(EtcdClient *c, const char *endpoint, bool linearizable, uin
         r = etcd_unary(c, q, &pb__member_list_response__descriptor, &answer, reterr);
         if (r < 0)
                 return r;
-        r = copy_members(answer, ret);
-        if (r == -EPROTO)
+        if (copy_members(answer, ret) < 0)
                 return etcd_malformed(endpoint, q.method, "an invalid member list", reterr);
-        return r;
+        return 0;
 }
 
 int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *peer_url, uint64_t timeout,

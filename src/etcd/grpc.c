@@ -48,7 +48,7 @@ static void add_timeout(struct curl_slist **list, uint64_t deadline) {
 
 static struct curl_slist *call_headers(const GrpcCall *call) {
         static const char *const fixed[] = { ("content-type: " CONTENT_TYPE), "te: trailers", "expect:", "accept:" };
-        _cleanup_(free_headersp) struct curl_slist *list = NULL;
+        struct curl_slist *list = NULL;
 
         for (size_t i = 0; i < ELEMENTSOF(fixed); i++)
                 add_header(&list, fixed[i]);
@@ -60,7 +60,7 @@ static struct curl_slist *call_headers(const GrpcCall *call) {
         if (call->token)
                 add_token(&list, call->token);
 
-        return TAKE_PTR(list);
+        return list;
 }
 
 /* What a call has seen of its answer. */
@@ -176,10 +176,11 @@ static int transfer_and_retry(GrpcChannel *ch, const GrpcCall *call, Transfer *t
 }
 
 static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, Error **reterr) {
-        _cleanup_(free_headersp) struct curl_slist *headers = NULL;
+        _cleanup_(free_headersp) struct curl_slist *headers = call_headers(call);
         Transfer transfer = {
                 .what = grpc_method_name(call->method),
                 .path = call->method,
+                .headers = headers,
                 .body = call->frame,
                 .body_size = call->frame_size,
                 .deadline = call->deadline,
@@ -193,8 +194,6 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, Error **re
         const char *why;
         int r;
 
-        headers = call_headers(call);
-        transfer.headers = headers;
         a->transfer = &transfer;
 
         if (call->fresh)
@@ -243,13 +242,11 @@ typedef struct Text {
 
 static int on_text(const void *data, size_t size, void *userdata) {
         Text *t = userdata;
-        char *grown;
 
         if (size > GRPC_MESSAGE_SIZE_MAX - t->size)
                 return -EPROTO;
-        grown = xrealloc(t->data, t->size + size + 1);
-        memcpy(grown + t->size, data, size);
-        t->data = grown;
+        t->data = xrealloc(t->data, t->size + size + 1);
+        memcpy(t->data + t->size, data, size);
         t->size += size;
         t->data[t->size] = '\0';
         return 0;
@@ -271,12 +268,10 @@ int grpc_get(GrpcChannel *ch, const char *path, uint64_t deadline, int cancel_fd
                 r = fail(reterr, transfer.http_status == 404 ? -ENODATA : -EPROTO,
                          "%s at %s: answered with HTTP status %ld", path, grpc_channel_endpoint(ch),
                          transfer.http_status);
-        if (r >= 0 && !text.data)
-                r = on_text("", 0, &text);
         if (r < 0) {
                 free(text.data);
                 return r;
         }
-        *ret = text.data;
+        *ret = text.data ?: xstrdup("");
         return 0;
 }

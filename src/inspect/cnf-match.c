@@ -140,11 +140,8 @@ void cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, 
                 if (ret->indirect && json_array_size(json_object_get(evidence->answers, *member)) == 0)
                         m.any_node_may_match = true;
 
-        for (size_t i = 0; i < nodes->n; i++) {
-                const CnfHost host = match_node(&m, nodes->items + i);
-
-                ret->hosts[ret->n_hosts++] = host;
-        }
+        for (size_t i = 0; i < nodes->n; i++)
+                ret->hosts[ret->n_hosts++] = match_node(&m, nodes->items + i);
 
         STRV_FOREACH (member, m.unplaced)
                 add_to_list(&m, &ret->to_ask, *member);

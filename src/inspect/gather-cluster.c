@@ -95,11 +95,9 @@ static void assume_members_of_history(View *v) {
                 return;
         }
 
-        FOREACH_ITEM (host, &history.last, hosts) {
-                if (!host->member)
-                        continue;
-                view_assume_member(v, host->name, host->peer_url, host->client_url);
-        }
+        FOREACH_ITEM (host, &history.last, hosts)
+                if (host->member)
+                        view_assume_member(v, host->name, host->peer_url, host->client_url);
 }
 
 /* Without a member list, the members are those of this host's config.yaml. */
@@ -263,12 +261,10 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
                 return fail(reterr, c->error_code, "the cluster does not answer: %s", CAUSE(c->error, c->error_code),
                             advise("To diagnose the cluster, run", "dhetcd doctor"));
 
-        if (!c->list) {
+        if (c->list)
+                add_listed_members(c);
+        else
                 assume_members(own, v);
-                return 0;
-        }
-
-        add_listed_members(c);
         return 0;
 }
 

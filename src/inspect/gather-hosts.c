@@ -152,10 +152,8 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
 /* ---- the hosts of an installation ---- */
 
 static void add_address(char ***list, const char *address) {
-        if (!address || address_check(address) < 0)
-                return;
-
-        strv_append(list, address);
+        if (address && address_check(address) >= 0)
+                strv_append(list, address);
 }
 
 void view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) {
@@ -171,10 +169,8 @@ void view_find_member_hosts(const View *v, const HostFacts *own, char ***address
                 char address[ADDRESS_MAX];
                 uint16_t port;
 
-                if (address_from_url(entries->items[i].peer_url, address, &port) < 0)
-                        continue;
-
-                add_address(addresses, address);
+                if (address_from_url(entries->items[i].peer_url, address, &port) >= 0)
+                        add_address(addresses, address);
         }
 }
 

@@ -36,10 +36,8 @@ static void list_rejected(const View *v, char *const *journal, char ***list) {
                 char source[ADDRESS_MAX];
                 _cleanup_free_ char *words = etcd_log_rejection_in(journal[i - 1], source);
 
-                if (!words)
-                        continue;
-
-                add_outsider(v, source, list);
+                if (words)
+                        add_outsider(v, source, list);
         }
 }
 
@@ -53,10 +51,8 @@ static void add_callers(const Inspector *in, const View *v, char ***list) {
         STRV_FOREACH (address, callers) {
                 _cleanup_free_ char *peer_url = address_url(*address, DH_ETCD_PEER_PORT);
 
-                if (strv_contains(*list, *address) || !inspect_peer_answers(in, peer_url))
-                        continue;
-
-                add_outsider(v, *address, list);
+                if (!strv_contains(*list, *address) && inspect_peer_answers(in, peer_url))
+                        add_outsider(v, *address, list);
         }
 }
 
@@ -66,12 +62,9 @@ void inspect_outsiders(const Inspector *in, const View *v, char ***ret) {
         if (!in->etcd || !own || !own->facts.nights || !member_works(view_member_at(v, own->address)))
                 return;
 
-        FOREACH_ITEM (login, &own->facts, logins) {
-                if (!login->waits)
-                        continue;
-
-                add_outsider(v, login->address, ret);
-        }
+        FOREACH_ITEM (login, &own->facts, logins)
+                if (login->waits)
+                        add_outsider(v, login->address, ret);
 
         FOREACH_ITEM (schedule, own->facts.nights, schedules)
                 STRV_FOREACH (node, schedule->nodes)

@@ -80,28 +80,17 @@ static void follow_renewal(View *v, const HistoryEntry *entry) {
 
 /* A job can have several entries. The first one is closest to the moment of the change. */
 static void follow_job(View *v, const HistoryEntry *entry) {
-        if (streq(entry->kind, "renew")) {
+        if (streq(entry->kind, "renew"))
                 follow_renewal(v, entry);
-                return;
-        }
-        if (streq(entry->kind, "restore")) {
+        else if (streq(entry->kind, "restore"))
                 add_change(v, entry, RESTART_RESTORE, /* doubtful= */ false);
-                return;
-        }
-        if (streq(entry->kind, "rescue")) {
+        else if (streq(entry->kind, "rescue"))
                 add_change(v, entry, RESTART_RESCUE, /* doubtful= */ false);
-                return;
-        }
-        if (streq(entry->kind, "abandon")) {
+        else if (streq(entry->kind, "abandon"))
                 add_change(v, entry, RESTART_ABANDON, /* doubtful= */ false);
-                return;
-        }
-
-        /* The new member may have the address of the old one, and still need another CA. */
-        if (job_is_replacement(entry->kind)) {
+        else if (job_is_replacement(entry->kind))
+                /* The new member may have the address of the old one, and still need another CA. */
                 add_change(v, entry, RESTART_ADDITION, /* doubtful= */ true);
-                return;
-        }
 }
 
 static void drop_obsolete_changes(View *v, const HistoryEntry *entry) {

@@ -81,7 +81,7 @@ Reconnector *reconnector_free(Reconnector *c) {
 }
 
 static LoginState *find_or_add_login(Reconnector *c, const LoginTarget *target) {
-        _cleanup_free_ char *host = xstrdup(target->host), *user = xstrdup(target->user ?: "");
+        const char *host = target->host, *user = target->user ?: "";
         LoginState *login;
 
         for (login = c->logins; login; login = login->next)
@@ -89,8 +89,7 @@ static LoginState *find_or_add_login(Reconnector *c, const LoginTarget *target) 
                         return login;
 
         login = xmalloc(sizeof(LoginState));
-
-        *login = (LoginState){ TAKE_PTR(host), TAKE_PTR(user), PTHREAD_MUTEX_INITIALIZER, .next = c->logins };
+        *login = (LoginState){ xstrdup(host), xstrdup(user), PTHREAD_MUTEX_INITIALIZER, .next = c->logins };
         c->logins = login;
         return login;
 }

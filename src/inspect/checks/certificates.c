@@ -24,8 +24,7 @@ static void report(Examiner *e, const ViewHost *h, const char *name, const char 
                 finding_command(f, NULL, "timedatectl", advise_text("on each host: one of the clocks is wrong"));
         else
                 finding_command(f, NULL, "dhetcd renew");
-        if (f->command)
-                finding_message(f, "%s: the certificate %s %s %s", h->address, name, what, date, finding_advice(f));
+        finding_message(f, "%s: the certificate %s %s %s", h->address, name, what, date, finding_advice(f));
 }
 
 /* A certificate is judged by its host's clock, as etcd there judges it. */

@@ -90,7 +90,7 @@ void finding_steps(Examiner *e, Finding *f, const SiteFacts *site) {
         command = tasks_join_commands(&f->steps.next);
         if (!command) {
                 command = cnf_command(f->steps.next.n > 0 ? "show" : "check", site->dir, /* hosts= */ NULL);
-                return finding_command(f, NULL, "%s", command ?: "dhetcd cnf show");
+                return finding_command(f, NULL, "%s", command);
         }
 
         FOREACH_TASK (task, &f->steps.next)

@@ -431,9 +431,6 @@ static Advice *advise_replacement(const View *v, const ViewMember *m, const char
 static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMember *m) {
         const ViewMember *leaving = e->view->job.leaving ? view_member_by_id(e->view, e->view->job.leaving) : NULL;
 
-        if (!f)
-                return;
-
         /* In the middle of a job, the next command depends on how the job ends, and the job's last message names it. */
         if (e->moment == MOMENT_GATE || e->moment == MOMENT_VERIFY || e->moment == MOMENT_MAINTAINED) {
                 finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence);

@@ -13,9 +13,6 @@
 
 /* Reports the evidence alone, since it has the next command. */
 static void refuse(Finding *f, const ViewHost *h, int error) {
-        if (!f)
-                return;
-
         f->error = error;
         if (h && !h->this_host)
                 finding_message(f, "%s: %s", h->address, f->evidence);

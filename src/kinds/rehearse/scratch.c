@@ -121,8 +121,8 @@ static int configure_node(Work *w, Host *h, const Identity *s, Error **reterr) {
                            "initial-cluster-token", s->token, "data-dir", data);
         if (!values)
                 return -EILSEQ;
-        if (h->facts.config.wal_dir && json_object_set_new(values, "wal-dir", json_null()) < 0)
-                return -EILSEQ;
+        if (h->facts.config.wal_dir)
+                (void) json_object_set_new(values, "wal-dir", json_null());
         if (s->client_port != DH_ETCD_CLIENT_PORT &&
             json_object_update_new(values,
                                    json_pack("{ss ss}", "listen-client-urls", url, "advertise-client-urls", url)) < 0)

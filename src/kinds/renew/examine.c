@@ -213,9 +213,7 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
 }
 
 static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
-        _cleanup_free_ char *outside = NULL;
-
-        outside = outside_hosts(w);
+        _cleanup_free_ char *outside = outside_hosts(w);
 
         if (expired)
                 work_event(

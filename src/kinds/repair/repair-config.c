@@ -27,8 +27,6 @@ static int repair_config_apply(void *world, Error **reterr) {
                                   "initial-cluster-state", state ? state->initial_cluster_state : NULL);
                 int r;
 
-                if (!values)
-                        return -EILSEQ;
                 if (json_object_size(values) == 0)
                         continue;
 

@@ -29,9 +29,6 @@ static const char *present_count(const Host *own) {
 static int set_count(Work *w, const char *call, const char *count, Error **reterr) {
         _cleanup_json_ json_t *values = json_pack("{ss?}", SETTING, *count ? count : NULL);
 
-        if (!values)
-                return -EILSEQ;
-
         return host_configure(work_this_host(w)->client, w->job, call, &(ConfigureRequest){ .values = values },
                               CALL_TIMEOUT, reterr);
 }

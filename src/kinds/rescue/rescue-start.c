@@ -33,9 +33,6 @@ int rescue_stop_forcing(Work *w, const char *step, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
 
-        if (!values)
-                return -EILSEQ;
-
         r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
         if (r < 0 || (facts.has_config && !facts.config.force_new_cluster))
                 return r;
