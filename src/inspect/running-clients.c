@@ -17,13 +17,13 @@ static void add_to_group(RestartGroup *group, const DeephavenProcess *process, c
         strv_append_once(&group->names, process->name);
 }
 
-static int complete_group(RestartGroup *group, const DeephavenFacts *node) {
+static bool complete_group(RestartGroup *group, const DeephavenFacts *node) {
         if (!group->names)
-                return 0;
+                return false;
 
         group->list = strv_join(group->names, ", ");
         group->command = restart_command(node, group->names);
-        return 1;
+        return true;
 }
 
 int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason reason, RestartGroup *ret) {
@@ -36,7 +36,7 @@ int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason 
         return complete_group(ret, node);
 }
 
-int restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) {
+bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) {
         bool has_process = false;
 
         FOREACH_ITEM (process, node, processes) {
@@ -52,14 +52,13 @@ int restart_group_before_renewal(const View *v, const DeephavenFacts *node, Rest
                 has_process = true;
                 ret->doubtful = ret->doubtful || !(need.certain & RESTART_COMING_CA);
         }
-        return has_process ? complete_group(ret, node) : 0;
+        return has_process && complete_group(ret, node);
 }
 
-int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) {
+bool node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) {
         _cleanup_(restart_group_done) RestartGroup group = {};
         _cleanup_strv_ char **lacked = NULL;
         _cleanup_free_ char *members = NULL;
-        int r;
 
         FOREACH_ITEM (process, node, processes) {
                 RestartNeed need = process_needs_restart(v, node, process);
@@ -67,9 +66,8 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
                 if (need.certain & RESTART_ADDITION)
                         add_to_group(&group, process, &need);
         }
-        r = complete_group(&group, node);
-        if (r <= 0)
-                return r;
+        if (!complete_group(&group, node))
+                return false;
 
         for (size_t i = 0; i < v->cluster.n_members && i < 64; i++)
                 if ((group.unknown_members >> i) & 1)
@@ -80,7 +78,7 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
         ret->text = pool_format(pool, "%s started before the addition of %s, and cannot fail over there", group.list,
                                 members);
         ret->command = pool_strdup(pool, group.command);
-        return 1;
+        return true;
 }
 
 /* "dh_monit restart all" would also restart etcd or sshd under monit, and start a service that a person has stopped. */

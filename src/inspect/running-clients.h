@@ -17,13 +17,13 @@ typedef struct RestartGroup {
 
 void restart_group_done(RestartGroup *group);
 
-/* These return 1, or 0 if the group is empty. The first selects the processes whose most serious certain reason is
+/* These return whether they found any process. The first selects the processes whose most serious certain reason is
  * `reason`. The second selects those that are not known to have the CA to which a renewal is about to switch. */
 int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason reason, RestartGroup *ret) _must_check_;
-int restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) _must_check_;
+bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret);
 
-/* Describes the processes of a node that are known to lack a voter. Returns 0 if there are none, else 1. */
-int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) _must_check_;
+/* Describes the processes of a node that are known to lack a voter. Returns false if there are none. */
+bool node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret);
 
 /* Returns the command that restarts these processes of a node. Caller frees. */
 char *restart_command(const DeephavenFacts *node, char *const *names);

@@ -52,18 +52,12 @@ static void describe_member(const View *v, const ViewMember *m, Pool **pool, Mem
         };
 }
 
-static int list_clients_behind(const View *v, Pool **pool, ClusterStatus *status) {
+static void list_clients_behind(const View *v, Pool **pool, ClusterStatus *status) {
         status->clients_behind = pool_calloc(pool, v->n_hosts + v->n_further_nodes, sizeof(ClientsBehind));
 
-        for (size_t i = 0; view_node(v, i); i++) {
-                int r = node_clients_behind(v, view_node(v, i), pool,
-                                            status->clients_behind + status->n_clients_behind);
-
-                if (r < 0)
-                        return r;
-                status->n_clients_behind += (size_t) r;
-        }
-        return 0;
+        for (size_t i = 0; view_node(v, i); i++)
+                if (node_clients_behind(v, view_node(v, i), pool, status->clients_behind + status->n_clients_behind))
+                        status->n_clients_behind++;
 }
 
 ClusterStatus view_cluster_status(const View *v) {

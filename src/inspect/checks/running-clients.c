@@ -31,9 +31,8 @@ void check_restart_needed(Examiner *e) {
         for (size_t i = 0; view_node(e->view, i); i++)
                 for (RestartReason reason = RESTART_RESTORE; reason & RESTART_URGENT; reason >>= 1) {
                         _cleanup_(restart_group_done) RestartGroup group = {};
-                        int r = restart_group_find(e->view, view_node(e->view, i), reason, &group);
 
-                        if (r > 0)
+                        if (restart_group_find(e->view, view_node(e->view, i), reason, &group) > 0)
                                 report_group(e, view_node(e->view, i), reason, &group);
                 }
 }
@@ -41,9 +40,8 @@ void check_restart_needed(Examiner *e) {
 void check_restart_before_renewal(Examiner *e) {
         for (size_t i = 0; view_node(e->view, i); i++) {
                 _cleanup_(restart_group_done) RestartGroup group = {};
-                int r = restart_group_before_renewal(e->view, view_node(e->view, i), &group);
 
-                if (r > 0)
+                if (restart_group_before_renewal(e->view, view_node(e->view, i), &group))
                         report_group(e, view_node(e->view, i), RESTART_COMING_CA, &group);
         }
 }
@@ -52,7 +50,7 @@ bool renewal_awaits_restarts(const View *v) {
         for (size_t i = 0; view_node(v, i); i++) {
                 _cleanup_(restart_group_done) RestartGroup group = {};
 
-                if (restart_group_before_renewal(v, view_node(v, i), &group) != 0)
+                if (restart_group_before_renewal(v, view_node(v, i), &group))
                         return true;
         }
         return false;
@@ -68,7 +66,7 @@ void check_clients_behind(Examiner *e) {
                 ClientsBehind behind;
 
                 if (restart_group_find(e->view, node, RESTART_ADDITION, &group) > 0 &&
-                    node_clients_behind(e->view, node, &pool, &behind) > 0)
+                    node_clients_behind(e->view, node, &pool, &behind))
                         finding_command(finding_add(e, node->host, NULL, "%s", behind.text), node->host, "%s",
                                         behind.command, advise_text("at your next maintenance"));
         }

@@ -17,35 +17,31 @@ static bool has_alarm(const View *v, uint64_t member_id) {
         return false;
 }
 
-/* Returns 1 and the reason if the alarm's cause is not known to be gone, else 0. */
-static int find_cause(const Work *w, const View *v, Error **ret) {
+/* Returns the reason if the alarm's cause is not known to be gone, else NULL. Caller frees. */
+static Error *find_cause(const Work *w, const View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *h = work_find_member(w, m->id);
                 uint64_t quota;
 
                 if (!h)
                         continue;
-                if (!member_works(m) && has_alarm(v, m->id)) {
-                        *ret = error_new(
+                if (!member_works(m) && has_alarm(v, m->id))
+                        return error_new(
                                 "%s raised the alarm, and does not answer", h->address,
                                 advise("Bring it back, or remove it from the cluster", "dhetcd remove %s", h->address),
                                 advise("Then run", "dhetcd defrag"));
-                        return 1;
-                }
 
                 quota = member_quota(m, &h->facts);
-                if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
-                        *ret = error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
+                if (member_works(m) && !fits_quota(m->status.db_size, quota))
+                        return error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
                                          " MiB",
                                          h->address, m->status.db_size / MIB, quota / MIB,
                                          advise(w->request->options.compact
                                                         ? "Delete keys, or raise quota-backend-bytes; then run"
                                                         : "Discard the keys' history too",
                                                 "dhetcd defrag --compact"));
-                        return 1;
-                }
         }
-        return 0;
+        return NULL;
 }
 
 static int clear_alarms(Work *w, const View *v, Error **reterr) {
@@ -90,7 +86,8 @@ static int disarm_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (find_cause(w, &v, &cause) > 0)
+        cause = find_cause(w, &v);
+        if (cause)
                 return NOTE_ERROR(w, defrag_notes, alarm_stays, cause, reterr);
 
         r = clear_alarms(w, &v, reterr);

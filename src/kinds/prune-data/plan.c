@@ -137,11 +137,8 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
                                     SHORT(h->facts.lock.job), h->address,
                                     advise("To diagnose the cluster, run", "dhetcd doctor"));
 
-                r = list_folders(w, h, &paths, &bytes);
-                if (r < 0)
-                        return r;
-
-                host_set_lost(h, r == 0 && !h->this_host);
+                int folders = list_folders(w, h, &paths, &bytes);
+                host_set_lost(h, folders == 0 && !h->this_host);
         }
 
         if (former) {

@@ -17,14 +17,12 @@ static void advise_restart(Work *w, const DeephavenFacts *node, const RestartGro
 }
 
 /* Appends "NAME, NAME on HOST". */
-static int list_node(Work *w, const View *v, const DeephavenFacts *node, char ***lists, bool *all_certain) {
+static void list_node(Work *w, const View *v, const DeephavenFacts *node, char ***lists, bool *all_certain) {
         _cleanup_(restart_group_done) RestartGroup group = {};
         _cleanup_free_ char *list = NULL;
-        int r;
 
-        r = restart_group_before_renewal(v, node, &group);
-        if (r <= 0)
-                return r;
+        if (!restart_group_before_renewal(v, node, &group))
+                return;
 
         if (!v->job.generates_certificates)
                 advise_restart(w, node, &group);
@@ -32,7 +30,6 @@ static int list_node(Work *w, const View *v, const DeephavenFacts *node, char **
 
         list = format("%s on %s", group.list, node->host);
         strv_append(lists, list);
-        return 0;
 }
 
 static const char *describe_effect(const View *v, bool may_pause, bool certain) {
@@ -63,11 +60,8 @@ int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **rete
         if (r < 0)
                 return r;
 
-        for (size_t i = 0; view_node(v, i); i++) {
-                r = list_node(w, v, view_node(v, i), &lists, &certain);
-                if (r < 0)
-                        return r;
-        }
+        for (size_t i = 0; view_node(v, i); i++)
+                list_node(w, v, view_node(v, i), &lists, &certain);
         if (!lists)
                 return 0;
 
