@@ -17,10 +17,7 @@
 #define AUTHENTICATE "etcdserverpb.Auth/Authenticate"
 
 static void forget_login(EtcdClient *c) {
-        if (c->token)
-                explicit_bzero(c->token, strlen(c->token));
-        free(c->token);
-        c->token = NULL;
+        free_secret(TAKE_PTR(c->token));
         c->auth_off = false;
 }
 
@@ -188,6 +185,19 @@ int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *d
                 r = fail(reterr, -ETIMEDOUT, "%s at %s: the answer was lost", grpc_method_name(q.method), q.endpoint);
         if (r < 0)
                 return r;
-        *(ProtobufCMessage **) ret = TAKE_PTR(message);
+        if (ret)
+                *(ProtobufCMessage **) ret = TAKE_PTR(message);
         return 0;
+}
+
+int etcd_call_method(EtcdClient *c, const char *endpoint, const char *method, uint64_t timeout, Error **reterr) {
+        Pb__Nothing nothing = PB__NOTHING__INIT;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = method,
+                .message = &nothing.base,
+                .deadline = deadline_after(timeout),
+        };
+
+        return etcd_unary(c, q, &pb__nothing__descriptor, NULL, reterr);
 }

@@ -61,9 +61,14 @@ int etcd_request(EtcdClient *c, const EtcdRequest *q, Error **reterr) _must_chec
 int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, const GrpcError **ret_why,
                       uint64_t *ret_messages, Error **reterr) _must_check_;
 
-/* A request with one answer, unpacked to *ret (of the type of `descriptor`), for protobuf_c_message_free_unpacked(). */
+/* A request with one answer, unpacked to *ret (of the type of `descriptor`), for protobuf_c_message_free_unpacked().
+ * `ret` may be NULL. */
 int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret,
                Error **reterr) _must_check_;
+
+/* Calls a method that takes no arguments, and discards its answer. */
+int etcd_call_method(EtcdClient *c, const char *endpoint, const char *method, uint64_t timeout,
+                     Error **reterr) _must_check_;
 
 /* Unpacks with a bound on memory, as a small message can ask for a large tree. -EPROTO where it is malformed. */
 int etcd_unpack(const ProtobufCMessageDescriptor *descriptor, const uint8_t *data, size_t size, void *ret) _must_check_;

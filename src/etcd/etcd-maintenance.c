@@ -102,7 +102,6 @@ int etcd_identify(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_
 
 int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout, Error **reterr) {
         Pb__MoveLeaderRequest request = PB__MOVE_LEADER_REQUEST__INIT;
-        _cleanup_message_ Pb__MoveLeaderResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_MAINTENANCE "MoveLeader",
@@ -112,7 +111,7 @@ int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint6
         };
 
         request.target_id = target;
-        return etcd_unary(c, q, &pb__move_leader_response__descriptor, &answer, reterr);
+        return etcd_unary(c, q, &pb__move_leader_response__descriptor, NULL, reterr);
 }
 
 static int discard(const void *data, size_t size, void *userdata) {
@@ -153,16 +152,7 @@ int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t clus
 }
 
 int etcd_read_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
-        _cleanup_message_ Pb__Nothing *answer = NULL;
-        Pb__Nothing request = PB__NOTHING__INIT;
-        EtcdRequest q = {
-                .endpoint = endpoint,
-                .method = ETCD_MAINTENANCE "Hash",
-                .message = &request.base,
-                .deadline = deadline_after(timeout),
-        };
-
-        return etcd_unary(c, q, &pb__nothing__descriptor, &answer, reterr);
+        return etcd_call_method(c, endpoint, ETCD_MAINTENANCE "Hash", timeout, reterr);
 }
 
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
@@ -253,7 +243,6 @@ int etcd_disarm(EtcdClient *c, const char *endpoint, const EtcdAlarm *alarm, uin
 
 int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, Error **reterr) {
         Pb__CompactionRequest request = PB__COMPACTION_REQUEST__INIT;
-        _cleanup_message_ Pb__CompactionResponse *answer = NULL;
         _cleanup_free_ Error *why = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
@@ -265,7 +254,7 @@ int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
 
         request.revision = revision;
         request.physical = true;
-        r = etcd_unary(c, q, &pb__compaction_response__descriptor, &answer, &why);
+        r = etcd_unary(c, q, &pb__compaction_response__descriptor, NULL, &why);
         if (r >= 0)
                 return 1;
         if (why && strstr(why->text, "has been compacted"))
@@ -284,7 +273,6 @@ static bool binary_is(ProtobufCBinaryData b, const char *s) {
 static int put(EtcdClient *c, const char *endpoint, const char *key, const char *value, uint64_t deadline,
                Error **reterr) {
         Pb__PutRequest request = PB__PUT_REQUEST__INIT;
-        _cleanup_message_ Pb__PutResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_KV "Put",
@@ -294,7 +282,7 @@ static int put(EtcdClient *c, const char *endpoint, const char *key, const char 
 
         request.key = binary(key);
         request.value = binary(value);
-        return etcd_unary(c, q, &pb__put_response__descriptor, &answer, reterr);
+        return etcd_unary(c, q, &pb__put_response__descriptor, NULL, reterr);
 }
 
 static int range(EtcdClient *c, const char *endpoint, const Pb__RangeRequest *request, uint64_t deadline,
@@ -428,7 +416,6 @@ int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t r
 
 int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, Error **reterr) {
         Pb__DeleteRangeRequest request = PB__DELETE_RANGE_REQUEST__INIT;
-        _cleanup_message_ Pb__DeleteRangeResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_KV "DeleteRange",
@@ -437,7 +424,7 @@ int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t t
         };
 
         request.key = binary(key);
-        return etcd_unary(c, q, &pb__delete_range_response__descriptor, &answer, reterr);
+        return etcd_unary(c, q, &pb__delete_range_response__descriptor, NULL, reterr);
 }
 
 /* ---- metrics ---- */

@@ -156,7 +156,6 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
 
 int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, Error **reterr) {
         Pb__MemberPromoteRequest request = PB__MEMBER_PROMOTE_REQUEST__INIT;
-        _cleanup_message_ Pb__MemberPromoteResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_CLUSTER "MemberPromote",
@@ -166,12 +165,11 @@ int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64
         };
 
         request.id = id;
-        return etcd_unary(c, q, &pb__member_promote_response__descriptor, &answer, reterr);
+        return etcd_unary(c, q, &pb__member_promote_response__descriptor, NULL, reterr);
 }
 
 int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, Error **reterr) {
         Pb__MemberRemoveRequest request = PB__MEMBER_REMOVE_REQUEST__INIT;
-        _cleanup_message_ Pb__MemberRemoveResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_CLUSTER "MemberRemove",
@@ -181,7 +179,7 @@ int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_
         };
 
         request.id = id;
-        return etcd_unary(c, q, &pb__member_remove_response__descriptor, &answer, reterr);
+        return etcd_unary(c, q, &pb__member_remove_response__descriptor, NULL, reterr);
 }
 
 const EtcdMember *etcd_members_find_address(const EtcdMembers *members, const char *address) {

@@ -10,25 +10,12 @@
 #include "etcd-internal.h"
 #include "grpc-transport.h"
 
-static int call_method(EtcdClient *c, const char *endpoint, const char *method, uint64_t timeout, Error **reterr) {
-        _cleanup_message_ Pb__Nothing *answer = NULL;
-        Pb__Nothing nothing = PB__NOTHING__INIT;
-        EtcdRequest q = {
-                .endpoint = endpoint,
-                .method = method,
-                .message = &nothing.base,
-                .deadline = deadline_after(timeout),
-        };
-
-        return etcd_unary(c, q, &pb__nothing__descriptor, &answer, reterr);
-}
-
 bool etcd_auth_is_off(const EtcdClient *c) {
         return c->auth_off;
 }
 
 int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
-        return call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", timeout, reterr);
+        return etcd_call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", timeout, reterr);
 }
 
 static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
@@ -43,7 +30,7 @@ static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout
         if (r < 0)
                 return r;
 
-        return call_method(c, endpoint, ETCD_MAINTENANCE "Defragment", timeout, reterr);
+        return etcd_call_method(c, endpoint, ETCD_MAINTENANCE "Defragment", timeout, reterr);
 }
 
 /* A member may serve its metrics elsewhere. Then only a write shows that it is full. */

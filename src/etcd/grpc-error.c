@@ -2,6 +2,7 @@
 
 #include "grpc-error.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #define ANY_CODE (-1)
@@ -73,25 +74,15 @@ const GrpcError *grpc_error_lookup(unsigned code, const char *message) {
         return &other;
 }
 
-static int hex_digit(char c) {
-        if (c >= '0' && c <= '9')
-                return c - '0';
-        if (c >= 'a' && c <= 'f')
-                return c - 'a' + 10;
-        if (c >= 'A' && c <= 'F')
-                return c - 'A' + 10;
-        return -1;
-}
-
 void grpc_text_clean(const char *text, size_t length, bool percent, char *ret, size_t size) {
         size_t n = 0;
 
         for (size_t i = 0; i < length && n + 1 < size; i++) {
                 unsigned char c = (unsigned char) text[i];
 
-                if (percent && c == '%' && length - i > 2 && hex_digit(text[i + 1]) >= 0 &&
-                    hex_digit(text[i + 2]) >= 0) {
-                        c = (unsigned char) (hex_digit(text[i + 1]) << 4 | hex_digit(text[i + 2]));
+                if (percent && c == '%' && length - i > 2 && isxdigit((unsigned char) text[i + 1]) &&
+                    isxdigit((unsigned char) text[i + 2])) {
+                        c = (unsigned char) strtoul((char[]){ text[i + 1], text[i + 2], '\0' }, NULL, 16);
                         i += 2;
                 }
                 if (c >= 0x80)

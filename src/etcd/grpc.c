@@ -32,8 +32,7 @@ static void add_token(struct curl_slist **list, const char *token) {
         char *header = format("authorization: %s", token);
 
         add_header(list, header);
-        explicit_bzero(header, strlen(header));
-        free(header);
+        free_secret(header);
 }
 
 static void add_timeout(struct curl_slist **list, uint64_t deadline) {

@@ -6,6 +6,12 @@
 #include "basic/string-util.h"
 #include "deephaven/authorities.h"
 
+const char *utc_to_string(time_t seconds, const char *fmt, char ret[static 32]) {
+        struct tm tm;
+
+        return gmtime_r(&seconds, &tm) && strftime(ret, 32, fmt, &tm) > 0 ? ret : strcpy(ret, "?");
+}
+
 static bool trusts_several(const PortFacts *port) {
         const char *first = strstr(port->trust ?: "", "-----BEGIN");
 

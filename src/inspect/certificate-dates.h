@@ -3,6 +3,8 @@
 
 /* Every certificate that a host's member or clients depend on. Only an examined host reports all of them. */
 
+#include <time.h>
+
 #include "protocol/host-facts.h"
 
 typedef void (*CertificateVisitor)(void *userdata, const CertificateFacts *certificate);
@@ -14,3 +16,6 @@ void member_each_certificate(const HostFacts *facts, CertificateVisitor visit, v
 /* These judge by the host's own clock, `margin` microseconds from now. */
 bool member_has_expired(const HostFacts *facts, uint64_t margin);
 bool root_client_has_expired(const HostFacts *facts, uint64_t margin);
+
+/* Formats a time in UTC with strftime(), or as "?" if the time is out of range. Returns `ret`. */
+const char *utc_to_string(time_t seconds, const char *fmt, char ret[static 32]);

@@ -259,22 +259,18 @@ static int survey_host(const Survey *s) {
         return 0;
 }
 
-static bool is_url_of(const char *url, const ViewHost *h) {
-        char address[ADDRESS_MAX];
+static bool may_have_rejected(const View *v, const ViewHost *to) {
         uint16_t port;
 
-        return address_from_url(url, address, &port) >= 0 && streq(address, h->address);
-}
-
-static bool may_have_rejected(const View *v, const ViewHost *to) {
         FOREACH_VIEW_HOST (from, v) {
                 FOREACH_ITEM (peer, &from->survey, peers)
-                        if (peer->error && !peer->refused && !peer->silent && is_url_of(peer->url, to))
+                        if (peer->error && !peer->refused && !peer->silent &&
+                            view_host_of_url(v, peer->url, &port) == to)
                                 return true;
 
                 FOREACH_ITEM (client, &from->survey, clients)
                         FOREACH_ITEM (at, client, endpoints)
-                                if (at->error && !at->silent && is_url_of(at->url, to))
+                                if (at->error && !at->silent && view_host_of_url(v, at->url, &port) == to)
                                         return true;
         }
         return false;

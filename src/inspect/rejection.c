@@ -54,14 +54,9 @@ Error *rejection_describe(const char *to, char *const *journal, const char *from
 }
 
 Error *view_rejection(const View *v, const ViewHost *from, const char *url) {
-        char address[ADDRESS_MAX];
-        const ViewHost *to;
         uint16_t port;
+        const ViewHost *to = view_host_of_url(v, url, &port);
 
-        if (address_from_url(url, address, &port) < 0)
-                return NULL;
-
-        to = view_host(v, address);
         if (!to)
                 return NULL;
 

@@ -77,6 +77,12 @@ ViewHost *view_host(const View *v, const char *address) {
         return NULL;
 }
 
+ViewHost *view_host_of_url(const View *v, const char *url, uint16_t *ret_port) {
+        char address[ADDRESS_MAX];
+
+        return address_from_url(url, address, ret_port) >= 0 ? view_host(v, address) : NULL;
+}
+
 ViewHost *view_this_host(const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (h->this_host)

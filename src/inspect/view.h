@@ -225,6 +225,7 @@ void view_cluster_done(ViewCluster *c);
 
 /* Each returns NULL if there is none. An address may be NULL. */
 ViewHost *view_host(const View *v, const char *address);
+ViewHost *view_host_of_url(const View *v, const char *url, uint16_t *ret_port);
 ViewHost *view_this_host(const View *v);
 const HostFacts *view_facts(const View *v, const char *address); /* NULL also if the host does not answer */
 ViewMember *view_member_at(const View *v, const char *address);

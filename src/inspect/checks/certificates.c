@@ -2,8 +2,6 @@
 
 /* The dates of the certificates of members, CAs and clients. */
 
-#include <time.h>
-
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
@@ -11,13 +9,10 @@
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
 
 static void report(Examiner *e, const ViewHost *h, const char *name, const char *what, int64_t usec, bool in_future) {
-        time_t seconds = (time_t) (usec / (int64_t) USEC_PER_SEC);
-        char date[32] = "?";
-        struct tm tm;
+        char date[32];
         Finding *f;
 
-        if (gmtime_r(&seconds, &tm))
-                (void) strftime(date, sizeof(date), "%F %R UTC", &tm);
+        utc_to_string((time_t) (usec / (int64_t) USEC_PER_SEC), "%F %R UTC", date);
 
         f = finding_add(e, h->address, name, "%s %s %s", name, what, date);
         if (in_future)

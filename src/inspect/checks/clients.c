@@ -77,9 +77,7 @@ bool client_is_served_by(const View *v, const ClientResult *client, const ViewHo
 /* A job does not have to mend a folder that did not work before it. Nor does a folder count that a new node got from
  * the package, unless it worked on some host. */
 bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client) {
-        bool new_node = h->role == ROLE_JOINING || h->role == ROLE_JOINED;
-
-        if (new_node)
+        if (is_new_node(h))
                 return !examiner_knows(e, FOLDER_WORKS, NULL, client->folder);
         return examiner_knows(e, FOLDER_IS_DEAD, h->address, client->folder);
 }

@@ -252,10 +252,6 @@ void check_settings_ignored(Examiner *e, const ViewHost *h) {
 
 /* ---- shared settings ---- */
 
-static bool is_new_node(const ViewHost *h) {
-        return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
-}
-
 /* Returns the shared settings of a host whose member has started, or NULL. */
 static const json_t *settings_of(const View *v, const ViewHost *h) {
         const ViewMember *m = view_member_at(v, h->address);

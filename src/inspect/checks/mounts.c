@@ -6,12 +6,8 @@
 #include "basic/advice.h"
 #include "subjects.h"
 
-static bool is_new(const ViewHost *h) {
-        return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
-}
-
 static bool stays_member(const View *v, const ViewHost *h) {
-        return view_member_at(v, h->address) && !is_new(h) && h->role != ROLE_LEAVING && h->role != ROLE_LEFT;
+        return view_member_at(v, h->address) && !is_new_node(h) && h->role != ROLE_LEAVING && h->role != ROLE_LEFT;
 }
 
 static const CoverFacts *find_cover(const HostFacts *facts, const char *directory) {
@@ -56,7 +52,7 @@ void check_new_node_covered(Examiner *e, const ViewHost *h) {
         const CoverFacts *cover = find_cover_of_new_node(&h->facts, e->view->job.vendor_cluster_id ?: "");
         Finding *f;
 
-        if (!is_new(h) || !cover)
+        if (!is_new_node(h) || !cover)
                 return;
 
         f = add_cover(e, h, cover);
@@ -101,7 +97,7 @@ void check_mount_without_unit(Examiner *e, const ViewHost *h) {
         const char *mount_point = h->facts.next_boot.data_not_mounted;
         Finding *f;
 
-        if (!mount_point || !(is_new(h) || stays_member(e->view, h)))
+        if (!mount_point || !(is_new_node(h) || stays_member(e->view, h)))
                 return;
 
         f = finding_add(e, h->address, "mount",
@@ -113,6 +109,6 @@ void check_mount_without_unit(Examiner *e, const ViewHost *h) {
 }
 
 void check_mounts_unknown(Examiner *e, const ViewHost *h) {
-        if (h->facts.next_boot.mounts_error && (is_new(h) || view_member_at(e->view, h->address)))
+        if (h->facts.next_boot.mounts_error && (is_new_node(h) || view_member_at(e->view, h->address)))
                 add_unchecked(e, h->address, "the mounts of the next boot", PLAIN(h->facts.next_boot.mounts_error));
 }

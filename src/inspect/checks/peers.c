@@ -14,12 +14,6 @@ static bool has_not_started(const View *v, const ViewHost *h) {
         return h && h->role == ROLE_JOINING && !(m && m->health > MEMBER_OTHER);
 }
 
-static const ViewHost *host_of_peer(const View *v, const PeerResult *peer, uint16_t *ret_port) {
-        char address[ADDRESS_MAX];
-
-        return address_from_url(peer->url, address, ret_port) >= 0 ? view_host(v, address) : NULL;
-}
-
 /* Returns true if the attempt was refused, and the new node's listener may not have been running at that time. */
 static bool may_have_missed_listener(const View *v, const ViewHost *from, const ViewHost *to, const PeerResult *peer) {
         if (!peer->refused || !has_not_started(v, to) || !to->survey.listened)
@@ -35,7 +29,7 @@ static bool needs_client_ports(const ViewHost *h) {
 
 /* Returns the host that `from` cannot reach by this attempt, if either of them is a new node; else NULL. */
 static const ViewHost *find_blocked(const View *v, const ViewHost *from, const PeerResult *peer, uint16_t *ret_port) {
-        const ViewHost *to = host_of_peer(v, peer, ret_port);
+        const ViewHost *to = view_host_of_url(v, peer->url, ret_port);
 
         if (!peer->error || !to || (!has_not_started(v, from) && !has_not_started(v, to)))
                 return NULL;
@@ -140,7 +134,7 @@ bool view_may_have_missed_listener(const View *v, const ViewHost *from) {
         uint16_t port;
 
         FOREACH_ITEM (peer, &from->survey, peers)
-                if (may_have_missed_listener(v, from, host_of_peer(v, peer, &port), peer))
+                if (may_have_missed_listener(v, from, view_host_of_url(v, peer->url, &port), peer))
                         return true;
         return false;
 }
@@ -148,7 +142,7 @@ bool view_may_have_missed_listener(const View *v, const ViewHost *from) {
 void check_new_node_paths_unknown(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (peer, &h->survey, peers) {
                 uint16_t port;
-                const ViewHost *to = host_of_peer(e->view, peer, &port);
+                const ViewHost *to = view_host_of_url(e->view, peer->url, &port);
 
                 if (may_have_missed_listener(e->view, h, to, peer))
                         add_unchecked(
@@ -166,7 +160,7 @@ void check_peers(Examiner *e, const ViewHost *h) {
                 uint16_t port;
                 Finding *f;
 
-                if (!peer->error || has_not_started(e->view, host_of_peer(e->view, peer, &port)))
+                if (!peer->error || has_not_started(e->view, view_host_of_url(e->view, peer->url, &port)))
                         continue;
 
                 if (!peer->refused && !peer->silent)
@@ -175,7 +169,8 @@ void check_peers(Examiner *e, const ViewHost *h) {
                 f = finding_add(e, h->address, peer->url, "its member cannot connect to the peer %s (%s)%s%s",
                                 peer->url, peer->error, rejection ? ". " : "", rejection);
                 if (rejection) {
-                        finding_command(f, h->address, "ip route get %s", host_of_peer(e->view, peer, &port)->address,
+                        finding_command(f, h->address, "ip route get %s",
+                                        view_host_of_url(e->view, peer->url, &port)->address,
                                         advise_text("the peer certificate must have the address behind \"src\", and "
                                                     "the other member must trust its CA"));
                         continue;

@@ -3,13 +3,12 @@
 /* Room: etcd stops when its file system is full, and refuses writes when its database reaches the quota. */
 
 #include <inttypes.h>
-#include <time.h>
 
 #include "basic/advice.h"
+#include "inspect/certificate-dates.h"
 #include "protocol/displaced.h"
 #include "subjects.h"
 
-#define MIB ((uint64_t) 1 << 20)
 #define WAL_FILE (64 * MIB)
 #define WAL_FILES_KEPT 7U  /* five old ones, the present one, and the next, which etcd makes ahead */
 #define WAL_FILES_AHEAD 2U /* old ones are purged only now and then */
@@ -19,10 +18,6 @@
 
 static uint64_t larger(uint64_t a, uint64_t b) {
         return a > b ? a : b;
-}
-
-static uint64_t bytes_of(int64_t fact) {
-        return fact > 0 ? (uint64_t) fact : 0;
 }
 
 /* Returns what a member's file system must keep free: the WAL files that it does not have yet, and a quarter more for
@@ -62,12 +57,9 @@ Advice *room_hint(const HostFacts *facts) {
 }
 
 char *aside_to_text(const AsideFacts *folder) {
-        time_t seconds = (time_t) (folder->usec / USEC_PER_SEC);
-        char date[32] = "?", *text;
-        struct tm tm;
+        char date[32], *text;
 
-        if (gmtime_r(&seconds, &tm))
-                (void) strftime(date, sizeof(date), "%F %R UTC", &tm);
+        utc_to_string((time_t) (folder->usec / USEC_PER_SEC), "%F %R UTC", date);
 
         text = format("%s: %" PRIu64 " MiB, of job %s, %s", folder->path, folder->bytes / MIB, folder->job, date);
         text_make_printable(text);

@@ -6,6 +6,16 @@
 #include "basic/names.h"
 #include "check.h"
 
+#define MIB ((uint64_t) 1 << 20)
+
+static inline uint64_t bytes_of(int64_t fact) {
+        return fact > 0 ? (uint64_t) fact : 0;
+}
+
+static inline bool is_new_node(const ViewHost *h) {
+        return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
+}
+
 typedef void ClusterCheck(Examiner *e);
 typedef void HostCheck(Examiner *e, const ViewHost *h);
 typedef void MemberCheck(Examiner *e, const ViewMember *m, const HostFacts *facts);

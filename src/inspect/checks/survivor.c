@@ -7,7 +7,6 @@
 #include "basic/advice.h"
 #include "subjects.h"
 
-#define MIB ((uint64_t) 1 << 20)
 #define WAL_MARGIN (192 * MIB)                    /* etcd makes a WAL file of 64 MiB before it needs it, and one more */
 #define BACKUP_AGE_MAX (50 * 3600 * USEC_PER_SEC) /* two nights */
 
@@ -166,10 +165,6 @@ void check_quorum_is_lost(Examiner *e) {
                                                                : "the quorum is not lost, and will return by itself",
                            view_voters_alive(v), view_voters(v), advise("To list the members, run", "dhetcd cluster")),
                NULL, -EINVAL);
-}
-
-static uint64_t bytes_of(int64_t fact) {
-        return fact > 0 ? (uint64_t) fact : 0;
 }
 
 /* Returns what a restore puts into dhetcd's state directory: the backup and, on the job's host, the present data. */

@@ -42,8 +42,7 @@ static uint64_t slowest_link(const View *v) {
         uint64_t rate = 0;
 
         FOREACH_VIEW_HOST (h, v)
-                for (const PeerResult *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers;
-                     peer++)
+                FOREACH_ITEM (peer, &h->survey, peers)
                         if (peer->rate > 0 && (rate == 0 || peer->rate < rate))
                                 rate = peer->rate;
         return rate;
@@ -204,16 +203,12 @@ static int gather_gate(Work *w, View *v, Error **reterr) {
 }
 
 static bool skips_scratch_cluster(const View *v, const ViewHost *h) {
-        for (const ClientResult *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
-                for (size_t i = 0; i < c->n_endpoints; i++) {
-                        char address[ADDRESS_MAX];
-                        const ViewHost *to;
+        FOREACH_ITEM (client, &h->survey, clients)
+                FOREACH_ITEM (at, client, endpoints) {
                         uint16_t port;
+                        const ViewHost *to = at->skipped ? view_host_of_url(v, at->url, &port) : NULL;
 
-                        if (!c->endpoints[i].skipped || address_from_url(c->endpoints[i].url, address, &port) < 0)
-                                continue;
-                        to = view_host(v, address);
-                        if (to && to->role == ROLE_JOINING && view_member_at(v, address))
+                        if (to && to->role == ROLE_JOINING && view_member_at(v, to->address))
                                 return true;
                 }
         return false;

@@ -3,8 +3,6 @@
 /* Each host unpacks its part of the package on copies. No host is changed by that, so whatever is wrong with the new
  * certificates refuses the job. */
 
-#include <time.h>
-
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -16,6 +14,7 @@
 #include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/trial.h"
+#include "inspect/certificate-dates.h"
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
@@ -120,13 +119,6 @@ static const char *issuer_of(const Certificates *chain, char ret[static 256]) {
         return X509_NAME_oneline(X509_get_issuer_name(chain->items[0]), ret, 256) ?: "?";
 }
 
-static const char *date_of(uint64_t usec, char ret[static 32]) {
-        time_t seconds = (time_t) (usec / USEC_PER_SEC);
-        struct tm tm;
-
-        return gmtime_r(&seconds, &tm) && strftime(ret, 32, "%F", &tm) > 0 ? ret : "?";
-}
-
 /* Nothing records who has made a certificate, so an issuer with another name is left to the operator. */
 static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
                       uint64_t before, uint64_t after, Error **reterr) {
@@ -148,7 +140,7 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                 return fail(reterr, -EKEYEXPIRED,
                             "%s: config_generator.sh has reused its old %s certificate or CA, which expires on %s. "
                             "Move the generator's stored keys away, and run the command again",
-                            h->address, port, date_of(after, date));
+                            h->address, port, utc_to_string((time_t) (after / USEC_PER_SEC), "%F", date));
         return 0;
 }
 
