@@ -160,10 +160,6 @@ static int try_list(const Inspector *in, const char *endpoint, ListSource source
                 note_list_error(c, r, why);
                 return 0;
         }
-        if (list->n == 0) {
-                note_list_error(c, -EPROTO, PLAIN("the member list is empty"));
-                return 0;
-        }
         if (cluster_id != 0 && list->cluster_id != cluster_id) {
                 why = error_new("%s belongs to a different cluster from this host's member", endpoint);
                 note_list_error(c, -EUCLEAN, why);

@@ -214,18 +214,15 @@ int host_take_lock(HostClient *h, const char *job, char *const *from, const char
                    take_lock_answer_type(), ret, reterr);
 }
 
-static int deliver(HostClient *h, const char *job, const DeliverRequest *request, uint64_t timeout, Error **reterr) {
-        return host_client_call(h, HOST_METHOD(Deliver), for_job(job, NULL, deliver_request_write(request)), timeout,
-                                NULL, reterr);
-}
-
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
                  Error **reterr) {
         _cleanup_free_ char *text = base64_encode(data, size);
 
         if (!text)
                 return -E2BIG;
-        return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
+        const DeliverRequest request = { .package = text, .digest = digest };
+        return host_client_call(h, HOST_METHOD(Deliver), for_job(job, NULL, deliver_request_write(&request)), timeout,
+                                NULL, reterr);
 }
 
 int host_read_database(HostClient *h, DatabaseAnswer *ret, Error **reterr) {

@@ -102,7 +102,7 @@ static void collect_port(const View *v, const ViewHost *to, uint16_t wanted, Blo
 
 /* Before a new node has started, the connections to and from it are tried without TLS. A refusal shows only a few
  * findings, so one finding lists all blocked connections to a host. */
-static void report_blocked_paths(Examiner *e, const ViewHost *to) {
+void check_new_node_paths(Examiner *e, const ViewHost *to) {
         _cleanup_(blocked_paths_done) BlockedPaths paths = {};
         _cleanup_free_ char *sources = NULL, *others = NULL;
         uint16_t peer_port = peer_port_of(e->view, to);
@@ -124,10 +124,6 @@ static void report_blocked_paths(Examiner *e, const ViewHost *to) {
                                                  : PURPOSE("port %u", paths.first_port),
                                 to->address, sources),
                     firewall_advise(to->address, to->facts.firewall, paths.first_port));
-}
-
-void check_new_node_paths(Examiner *e, const ViewHost *h) {
-        report_blocked_paths(e, h);
 }
 
 bool view_may_have_missed_listener(const View *v, const ViewHost *from) {

@@ -14,16 +14,10 @@
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 
-/* Returns 1 if the new node is in the member list, and updates its `promoted`; 0 if it is not. */
-static int find_new_member(Work *w, Error **reterr) {
+/* Returns 1 if the new node votes, and 0 if not. Reading the member list updates the node's role. */
+static int has_vote(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_members(w, &members, reterr);
-
-        return r < 0 ? r : etcd_members_find_id(members, work_node(w)->member_id) != NULL;
-}
-
-static int has_vote(Work *w, Error **reterr) {
-        int r = find_new_member(w, reterr);
 
         return r < 0 ? r : work_node(w)->role == ROLE_JOINED;
 }

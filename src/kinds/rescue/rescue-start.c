@@ -77,10 +77,6 @@ int rescue_start_alone(Work *w, const char *step, Error **reterr) {
         return NOTE_ONCE(w, answered, reterr);
 }
 
-bool rescue_has_answered(const Work *w) {
-        return NOTES(w, rescue_notes).answered;
-}
-
 /* Returns 1 if the voters that rescue-probe found still have no quorum, else 0: they may have come back since. */
 static int is_still_lost(Work *w) {
         _cleanup_(view_done) View v = {};

@@ -53,4 +53,3 @@ int rescue_start_alone(Work *w, const char *step, Error **reterr) _must_check_;
 int rescue_stop_again(Work *w, Error **reterr) _must_check_;
 /* Takes force-new-cluster out of config.yaml again. */
 int rescue_stop_forcing(Work *w, const char *step, Error **reterr) _must_check_;
-bool rescue_has_answered(const Work *w); /* and so it is noted in the log */

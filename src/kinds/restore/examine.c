@@ -124,7 +124,6 @@ static void leave_out(Host *h, ViewHost *host) {
         h->role = host->role = ROLE_LEFT;
         host_set_lost(h, true);
         host_facts_done(&host->facts);
-        host->facts = (HostFacts){};
 }
 
 /* A host whose etcd runs cannot be left out: nobody could stop it. Returns the number of those that are. */
