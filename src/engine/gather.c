@@ -74,10 +74,14 @@ int view_gather_members(Work *w, View *v, Error **reterr) {
         return view_query_members(w, v);
 }
 
-int view_gather_cluster(Work *w, const HostFacts *own, View *v, Error **reterr) {
+int view_gather_cluster(Work *w, HostFacts *ret_own, View *v, Error **reterr) {
         int r;
 
-        r = view_list_members(w, own, /* need_quorum= */ false, v, reterr);
+        r = view_open(w, ret_own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_list_members(w, ret_own, /* need_quorum= */ false, v, reterr);
         if (r < 0)
                 return r;
 
@@ -228,16 +232,6 @@ int view_gather_deephaven(Work *w, View *v) {
 }
 
 /* A host that cannot ask etcd at all is examined all the same. */
-static int examine_cluster(Work *w, HostFacts *own, View *v, Error **reterr) {
-        int r;
-
-        r = view_open(w, own, reterr);
-        if (r < 0)
-                return r;
-
-        return view_gather_cluster(w, own, v, reterr);
-}
-
 int view_gather_installation(Work *w, View *v, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_free_ Error *why = NULL;
@@ -245,7 +239,7 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
 
         v->now = now_real();
         v->job.id = w->job;
-        r = examine_cluster(w, &own, v, &why);
+        r = view_gather_cluster(w, &own, v, &why);
         if (r == -ECANCELED || !host_facts_known(&own))
                 return fail_with(reterr, r, why);
         if (r < 0) {

@@ -25,8 +25,8 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) _must_check_;
 /* Lists and queries the members for a job that has a roster. Fails unless one of its voters gives a quorum's list. */
 int view_gather_members(Work *w, View *v, Error **reterr) _must_check_;
 
-/* All that "dhetcd cluster" shows, with or without a quorum. */
-int view_gather_cluster(Work *w, const HostFacts *own, View *v, Error **reterr) _must_check_;
+/* Calls view_open(), and gathers all that "dhetcd cluster" shows, with or without a quorum. */
+int view_gather_cluster(Work *w, HostFacts *ret_own, View *v, Error **reterr) _must_check_;
 
 /* Adds those of the hosts to the roster that it lacks, so that view_gather_installation() examines them too. */
 int add_examined_hosts(Work *w, char *const *addresses) _must_check_;

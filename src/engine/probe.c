@@ -99,10 +99,6 @@ static int cluster_status(Work *w, bool members_only, ClusterStatus *ret, Error 
         _cleanup_(view_done) View v = {};
         int r;
 
-        r = view_open(w, &own, reterr);
-        if (r < 0)
-                return r;
-
         r = view_gather_cluster(w, &own, &v, reterr);
         if (r < 0)
                 return r;

@@ -47,10 +47,6 @@ int cluster_query_status(Work *w, ClusterStatus *ret) {
         if (cluster_is_queried_elsewhere(w))
                 return install_query_cluster(w, ret);
 
-        r = view_open(w, &own, NULL);
-        if (r < 0)
-                return r;
-
         r = view_gather_cluster(w, &own, &v, NULL);
         if (r < 0)
                 return r;

@@ -98,10 +98,6 @@ void members_before_done(MembersBefore *before) {
 static int query_members(Work *w, HostFacts *own, View *v, Error **reterr) {
         int r;
 
-        r = view_open(w, own, reterr);
-        if (r < 0)
-                return r;
-
         r = view_gather_cluster(w, own, v, reterr);
         if (r < 0)
                 return r;

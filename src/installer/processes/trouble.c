@@ -32,7 +32,7 @@ static const char *ask_etcd(Work *w, char ***silent, json_t *errors) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
 
-        if (view_open(w, &own, NULL) < 0 || view_gather_cluster(w, &own, &v, NULL) < 0 || view_login_is_refused(&v))
+        if (view_gather_cluster(w, &own, &v, NULL) < 0 || view_login_is_refused(&v))
                 return ETCD_UNKNOWN;
 
         FOREACH_VIEW_MEMBER (m, &v)
