@@ -21,18 +21,7 @@
 
 #define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
 
-static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
-
-static void warn(Work *w, const char *fmt, ...) {
-        _cleanup_free_ char *text = NULL;
-        va_list ap;
-
-        va_start(ap, fmt);
-        text = format_args(fmt, ap);
-        va_end(ap);
-
-        (void) json_array_append_new(w->reporter.warnings, json_string(text));
-}
+#define warn(w, ...) ((void) json_array_append_new((w)->reporter.warnings, json_sprintf(__VA_ARGS__)))
 
 /* A lock is waited for, so it refuses nothing. */
 static void warn_of_locks(Work *w) {

@@ -23,10 +23,6 @@ static const char *installer_dir(const SiteFacts *site) {
         return site->dir ?: UNKNOWN_DIR;
 }
 
-static void append(char ***list, const char *item, Tasks *tasks) {
-        strv_append_once(list, item);
-}
-
 /* Adds a task for the host that has the installer. Takes ownership of the command. */
 static void add_for_installer(const SiteFacts *site, const char *id, const char *text, char *command, Tasks *tasks) {
         const char *where = "";
@@ -77,7 +73,7 @@ static void add_to_cnf(const SiteFacts *site, char *const *addresses, Tasks *tas
         _cleanup_strv_ char **labels = NULL;
 
         STRV_FOREACH (address, addresses)
-                append(&labels, cnf_host(find_cnf(site), *address).label, tasks);
+                strv_append_once(&labels, cnf_host(find_cnf(site), *address).label);
         if (labels)
                 add_for_installer(site, "cnf-add", text, cnf_command("add", installer_dir(site), labels), tasks);
 }
@@ -116,7 +112,7 @@ static void remove_from_cnf(const SiteFacts *site, char *const *nodes, const cha
                 if (strv_contains(site->gone, host.address) && strv_length(host.other_roles) > 0)
                         remove_lost_node(site, &host, tasks);
                 else
-                        append(&plain, host.label, tasks);
+                        strv_append_once(&plain, host.label);
         }
         if (!plain)
                 return;
@@ -275,9 +271,9 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
         /* The command skips the nodes that are members already. */
         STRV_FOREACH (node, site->new_nodes)
                 if (site->members ? strv_contains(site->members, *node) : !strv_contains(site->left_since, *node))
-                        append(&all, *node, tasks);
+                        strv_append_once(&all, *node);
         STRV_FOREACH (node, nodes)
-                append(&all, *node, tasks);
+                strv_append_once(&all, *node);
         if (!all)
                 return ask_for_members(site, tasks);
 
@@ -340,13 +336,13 @@ static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *ne
                         else
                                 joins = asks = true;
                 }
-                append(joins ? &joining : &leaving, address, next);
+                strv_append_once(joins ? &joining : &leaving, address);
         }
 
         replaces = joining && strv_length(site->silent) == 1;
         STRV_FOREACH (member, cnf->missing)
                 if (!replaces || !strv_contains(site->silent, *member))
-                        append(&missing, *member, next);
+                        strv_append_once(&missing, *member);
 
         /* A rollback may already have taken the job's nodes out of the file again. */
         if (!cnf->has_errors && !has_unclear_names(cnf) && (joining || (site->edited_by_job && !site->unfinished))) {

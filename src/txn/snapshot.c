@@ -105,14 +105,6 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
         return 0;
 }
 
-static char **copy_roots(const SnapshotInfo *info) {
-        _cleanup_strv_ char **roots = xcalloc(1, sizeof(char *));
-
-        STRV_FOREACH (root, info->roots)
-                strv_append(&roots, *root);
-        return TAKE_PTR(roots);
-}
-
 /* ---- taking ---- */
 
 /* With `copy` also a copy, which has to be as good as new. Without it no content is read: one that cannot be is no
@@ -147,7 +139,7 @@ static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret
                 (void) snprintf(e->content, sizeof(e->content), "%s", content);
         }
         if (ret_roots)
-                *ret_roots = copy_roots(&info);
+                *ret_roots = strv_copy(info.roots);
 
         *ret = TAKE_PTR(t);
         return 0;

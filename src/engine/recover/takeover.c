@@ -52,13 +52,6 @@ static int check_unreachable(Work *w, Host *former, Error **reterr) {
         return 0;
 }
 
-static Host *former_host(Work *w) {
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                if (streq(h->address, w->taken_over_from))
-                        return h;
-        return NULL;
-}
-
 /* From here on no host heeds the former one, should it come back. Who knows nothing of the job was never changed by
  * it. */
 static int take_locks(Work *w, Evidence *ret, Error **reterr) {
@@ -115,7 +108,7 @@ static int release_after_success(Work *w, Error **reterr) {
 static int take_over_once(Work *w, Error **reterr) {
         _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
                                           work_this_host(w)->address);
-        Host *former = former_host(w);
+        Host *former = work_find_host(w, w->taken_over_from);
         Evidence evidence = { .decided = w->roster.decided };
         Verdict verdict;
         size_t unread;
@@ -214,7 +207,7 @@ int takeover_prepare(Work *w, const Recovery *how, Error **reterr) {
 
         free(w->taken_over_from);
         w->taken_over_from = xstrdup(from);
-        if (!former_host(w))
+        if (!work_find_host(w, w->taken_over_from))
                 return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
 
         r = takeover_follow(w, how, reterr);

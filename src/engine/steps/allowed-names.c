@@ -16,11 +16,9 @@ static const char *common_name(const Certificates *chain, char ret[static NAME_S
 
 void allowed_names_add(char ***names, const Certificates *chain) {
         char buffer[NAME_SIZE];
-        const char *name = common_name(chain, buffer);
 
-        if (chain->n == 0 || strv_contains(*names, name))
-                return;
-        strv_append(names, name);
+        if (chain->n > 0)
+                strv_append_once(names, common_name(chain, buffer));
 }
 
 static const char *present_name(const Host *h, char ret[static NAME_SIZE]) {
