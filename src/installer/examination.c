@@ -53,8 +53,10 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
         return 0;
 }
 
-int future_cnf(const Work *w, const Installer *i, char *const *missing, bool for_last_run, ClusterCnf **ret,
-               Error **reterr) {
+/* Computes cluster.cnf as it will be for the next installer run or, with `for_last_run`, for the last one. `missing` is
+ * the result of missing_in_cnf(). */
+static int future_cnf(const Work *w, const Installer *i, char *const *missing, bool for_last_run, ClusterCnf **ret,
+                      Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *added = NULL;
         _cleanup_free_ char *with_new = NULL, *without_old = NULL;
         OldNodeEdit edit;

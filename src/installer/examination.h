@@ -8,11 +8,6 @@
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) _must_check_;
 
-/* Computes cluster.cnf as it will be for the next installer run or, with `for_last_run`, for the last one. `missing` is
- * the result of missing_in_cnf(). */
-int future_cnf(const Work *w, const Installer *i, char *const *missing, bool for_last_run, ClusterCnf **ret,
-               Error **reterr) _must_check_;
-
 /* Repeats the checks of the job's first step, just before the installer may stop Deephaven. */
 int install_examine_again(Work *w, Error **reterr) _must_check_;
 

@@ -237,9 +237,16 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scratch, Error **reterr) {
+static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         _cleanup_free_ char *own_unit = NULL;
+        int r;
+
+        r = bus_open_with_event(&bus, reterr);
+        if (r < 0)
+                return r;
 
         (void) sd_pid_get_unit(0, &own_unit);
 
@@ -253,18 +260,6 @@ static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scra
                 .writable = (char *[]){ w->dir, (char *) scratch, NULL },
         };
         return transient_unit_run(bus, &u, u.start_timeout + UNIT_GRACE, NULL, reterr);
-}
-
-static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
-        _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
-        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
-        int r;
-
-        r = bus_open_with_event(&bus, reterr);
-        if (r < 0)
-                return r;
-
-        return run_proof_on(w, bus, unit, scratch, reterr);
 }
 
 static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, Error **reterr) {

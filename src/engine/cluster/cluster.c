@@ -313,10 +313,15 @@ static int check_host_is_up(Work *w, const Host *h, Error **reterr) {
         return 0;
 }
 
-int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin, uint64_t *ret_index,
-                    uint64_t *ret_leader_index, Error **reterr) {
+int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
+                      Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus leader_status = {}, s = {};
+        Host *leader;
         int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
 
         /* The leader is asked first: what it had then, the other must have now. */
         r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &leader_status, reterr);
@@ -351,16 +356,6 @@ int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin,
                 return 0;
         }
         return 1;
-}
-
-int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
-                      Error **reterr) {
-        Host *leader;
-        int r = cluster_leader(w, &leader, reterr);
-
-        if (r < 0)
-                return r == -ECANCELED ? r : 0;
-        return cluster_follows(w, h, leader, margin, ret_index, ret_leader_index, reterr);
 }
 
 int cluster_mark(Work *w, uint64_t *ret_index, Error **reterr) {

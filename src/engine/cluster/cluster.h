@@ -41,9 +41,6 @@ int cluster_wait_late(Work *w, Error **reterr) _must_check_;
 int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
                       Error **reterr) _must_check_;
 
-/* The same with a leader that was just found, which saves a question to every voter. */
-int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin, uint64_t *ret_index,
-                    uint64_t *ret_leader_index, Error **reterr) _must_check_;
 /* Makes the leader write one more raft entry, which changes nothing, and gives an index at or after it: whoever has
  * applied that is not merely near, but connected now. (etcd passes each Alarm request through raft, GET too:
  * server/etcdserver/v3_server.go.) */

@@ -7,24 +7,16 @@
 #include "engine/steps/finish.h"
 #include "engine/steps/steps.h"
 
-/* Returns 1 if the job has locked the host, else 0. */
-static int is_locked_by(Work *w, Host *h, const char *job, Error **reterr) {
+int host_converge_forward(Work *w, Host *h, Error **reterr) {
         _cleanup_(recall_answer_done) RecallAnswer records = {};
+        const Plan *plan = w->plan;
         int r;
 
         r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, reterr);
         if (r < 0)
                 return r;
-        return job && streq(records.lock.job, job);
-}
-
-int host_converge_forward(Work *w, Host *h, Error **reterr) {
-        const Plan *plan = w->plan;
-        int r;
-
-        r = is_locked_by(w, h, w->job, reterr);
-        if (r <= 0)
-                return r;
+        if (!streq(records.lock.job, w->job))
+                return 0;
 
         if (plan->finish_host)
                 r = plan->finish_host(w, h, reterr);

@@ -170,17 +170,11 @@ static void keep_earlier_problem(const Work *w, ClientServer *server) {
                         *server = *earlier;
 }
 
-static void judge_connections(ServerCheck *c, const ServerTest *t, ClientServer *server) {
-        if (t->result >= 0) {
-                port_test_judge(c->targets, c->n_targets, t->output, &c->pool, server);
-                return;
-        }
-
-        server->not_checked = pool_text(&c->pool, error_first_cause(t->error, t->result));
-}
-
 static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server) {
-        judge_connections(c, t, server);
+        if (t->result >= 0)
+                port_test_judge(c->targets, c->n_targets, t->output, &c->pool, server);
+        else
+                server->not_checked = pool_text(&c->pool, error_first_cause(t->error, t->result));
 
         keep_earlier_problem(c->work, server);
         if (t->result < 0 || !c->reads_endpoints)
