@@ -26,22 +26,15 @@
 #define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
 #define STOP_TIMEOUT (60 * USEC_PER_SEC) /* the wait for systemd to report the stop */
 
-typedef struct Run Run;
-
-typedef struct Stream {
-        Run *run;
-        int fd;
-        char line[SECRET_LINE_SIZE];
-        size_t used;
-} Stream;
-
-struct Run {
+typedef struct Run {
         Work *w;
         const char *unit;
         sd_bus *bus;
         uint64_t timeout; /* the time left until the program's deadline */
-        UnitIo fifo;      /* owns the descriptor of `pipe` */
-        Stream pipe;
+        UnitIo fifo;
+        int fd; /* of `fifo`, once that is ready to be read */
+        char line[SECRET_LINE_SIZE];
+        size_t used;
         Secrets secrets;
         const Program *program;
         ProgramEnd *end;
@@ -49,7 +42,7 @@ struct Run {
         bool canceled;
         bool hangs;           /* Program.on_tick has ended it */
         uint64_t last_output; /* CLOCK_BOOTTIME */
-};
+} Run;
 
 static void run_done(Run *r) {
         unit_io_done(&r->fifo);
@@ -101,14 +94,13 @@ static char *prepare_line(Run *r, const char *text, size_t size) {
         return installer_line_clean(masked, strlen(masked));
 }
 
-static void end_line(Stream *s) {
-        size_t size = s->used < sizeof(s->line) ? s->used : secrets_find_break(&s->run->secrets, s->line);
-        Run *r = s->run;
+static void end_line(Run *r) {
+        size_t size = r->used < sizeof(r->line) ? r->used : secrets_find_break(&r->secrets, r->line);
         EventContext context = work_context(r->w, work_this_host(r->w));
-        _cleanup_free_ char *line = prepare_line(r, s->line, size);
+        _cleanup_free_ char *line = prepare_line(r, r->line, size);
 
-        s->used -= size;
-        memmove(s->line, s->line + size, s->used);
+        r->used -= size;
+        memmove(r->line, r->line + size, r->used);
 
         program_end_add_line(r->end, line);
         if (r->program->is_query)
@@ -121,27 +113,27 @@ static void end_line(Stream *s) {
 }
 
 /* Reads one block. Returns whether more output may be ready. */
-static bool read_some(Stream *s) {
+static bool read_some(Run *r) {
         char data[16384];
-        ssize_t n = read(s->fd, data, sizeof(data));
+        ssize_t n = read(r->fd, data, sizeof(data));
 
         if (n > 0)
-                s->run->last_output = now_boot();
+                r->last_output = now_boot();
         for (ssize_t i = 0; i < n; i++) {
                 if (data[i] != '\n')
-                        s->line[s->used++] = data[i];
-                if (data[i] == '\n' || s->used == sizeof(s->line))
-                        end_line(s);
+                        r->line[r->used++] = data[i];
+                if (data[i] == '\n' || r->used == sizeof(r->line))
+                        end_line(r);
         }
         return n > 0 || (n < 0 && errno == EINTR);
 }
 
 /* The unit has been stopped: what can be read now is the rest. */
-static void read_rest(Stream *s) {
-        while (s->fd >= 0 && read_some(s))
+static void read_rest(Run *r) {
+        while (r->fd >= 0 && read_some(r))
                 ;
-        if (s->used > 0)
-                end_line(s);
+        if (r->used > 0)
+                end_line(r);
 }
 
 static int on_output(sd_event_source *source, int fd, uint32_t events, void *userdata) {
@@ -265,8 +257,8 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         if (k < 0)
                 return k;
 
-        r->pipe.fd = r->fifo.fd;
-        k = sd_event_add_io(event, NULL, r->pipe.fd, EPOLLIN, on_output, &r->pipe);
+        r->fd = r->fifo.fd;
+        k = sd_event_add_io(event, NULL, r->fd, EPOLLIN, on_output, r);
         if (k < 0)
                 return k;
 
@@ -382,7 +374,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                                         .unit = unit,
                                         .timeout = p->deadline > now ? p->deadline - now : 1, /* 0 would be no limit */
                                         .fifo = UNIT_IO_NONE,
-                                        .pipe = { .run = &run, .fd = -EBADF },
+                                        .fd = -EBADF,
                                         .program = p,
                                         .end = ret,
                                         .is_check = !p->name,
@@ -405,7 +397,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                 release_leftovers(&run);
 
         (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
-        read_rest(&run.pipe);
+        read_rest(&run);
         if (r == -ECONNRESET)
                 return fail(reterr, r, "\"%s\" may have run, but %s", p->argv[0], CAUSE(why, r));
         if (!result)
