@@ -5,7 +5,7 @@
 
 #include "work.h"
 
-/* For check(): there is nothing to do, and why. Returns 0. */
+/* For check(): there is nothing to do, and why. */
 void skip_step(Error **ret_why, const char *why);
 
 /* Calls Describe on a host that need not be in the roster, and may not have dhetcd. Returns 1 if it has answered, 0 if

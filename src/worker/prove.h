@@ -3,6 +3,6 @@
 
 #include "basic/error.h"
 
-/* The main process of dhetcd-proof-ID.service; engine/backup/proof.h has its request and its result, both files in
- * `dir`. The backup is standard input. Fails only if the result cannot be written. */
+/* The main process of dhetcd-proof-ID.service; protocol/proof.h has its request and its result, both files in
+ * `dir`. Fails only if the result cannot be written. */
 int prove_run(const char *dir, int cancel_fd, Error **reterr) _must_check_;
