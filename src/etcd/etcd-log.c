@@ -228,6 +228,8 @@ bool etcd_failure_is_damage(const char *failure) {
                 "index out of range",
                 "slice bounds out of range",
                 "db) of the backend is missing",
+                "cannot use none as id",         /* The start of the WAL, which has the member ID, is unreadable. */
+                "has already been bootstrapped", /* The WAL is gone. The failed start leaves an empty database. */
         };
 
         for (size_t i = 0; failure && i < ELEMENTSOF(signs); i++)
