@@ -13,6 +13,18 @@ bool quorum_peer_answers(Work *w, const char *peer_url) {
         return inspect_peer_answers(INSPECTOR(w), peer_url);
 }
 
+bool quorum_peer_keeps_answering(Work *w, const char *peer_url) {
+        const unsigned per_second = 4, seconds = 3;
+
+        for (unsigned i = 0; i < seconds * per_second; i++) {
+                if (!quorum_peer_answers(w, peer_url))
+                        return false;
+                if (work_sleep(w, USEC_PER_SEC / per_second) < 0)
+                        break;
+        }
+        return true;
+}
+
 int quorum_watch(Work *w, View *v) {
         return inspect_quorum(INSPECTOR(w), v);
 }

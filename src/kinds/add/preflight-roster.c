@@ -307,7 +307,7 @@ static int plan_old(Work *w, const HostFacts *own, View *v, Error **reterr) {
                 return 0;
         }
         /* If its peer port answers, a firewall or a certificate keeps it from this host alone. */
-        if (r != -EHOSTDOWN || quorum_peer_answers(w, old->peer_urls[0]))
+        if (r != -EHOSTDOWN || quorum_peer_keeps_answering(w, old->peer_urls[0]))
                 return fail_with(reterr, r, why);
 
         r = note_if_host_answers(w, own, old, reterr);

@@ -47,7 +47,7 @@ static int remove_dead_check(void *world, Error **reterr) {
         if (r == -ECANCELED)
                 return r;
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
-               (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
+               (!work_replaces_in_place(w) && quorum_peer_keeps_answering(w, old->peer_url));
         if (runs && !old_member_has_expired(w))
                 return fail(reterr, -EEXIST, "%s was dead, but is running again", old->address,
                             advise_option(w->request, /* host= */ NULL, /* extra= */ NULL, "To replace it anyway"));
