@@ -5,7 +5,7 @@ printed commands lead to success."""
 import re
 import typing
 
-from dhlab import LabError, fingerprint
+from dhlab import LabError, by_hand, fingerprint
 from dhlab.host import Host
 from dhlab.odd import CLIENTS, STATES, Scene
 from dhlab.operator import Answer, Operator, verb_of
@@ -21,6 +21,8 @@ KINDS = {
     "defrag": "defrag --yes --force",
     "doctor": "doctor",
     "replace": "replace --yes {old} {new}",
+    "replace-install": f"replace --yes --installer-dir={INSTALLER} {{old}} {{new}}",
+    "replace-same": "replace --yes {old} {old}",
     "remove": "remove --yes {old}",
     "add": "add {new}",
     "backup": "backup",
@@ -92,7 +94,13 @@ class Cell:
     def was_done_otherwise(self) -> bool:
         """A restore does for a rescue, and an addition for the replacement of a member that was removed."""
         done = {verb_of(answer.command) for answer in self.operator.answers if answer.code == 0}
-        return {"rescue": "restore", "replace": "add"}.get(self.kind, "") in done
+        others = {"rescue": {"restore"}, "replace": {"add"}, "replace-same": {"add"}, "replace-install": {"grow"}}
+        return bool(others.get(self.kind, set()) & done)
+
+    def boot(self, hosts: list[Host]) -> None:
+        for host in hosts:
+            self.operator.boot(host)
+        self.operator.wait_booted(hosts)
 
     def follow(self, answer: Answer) -> str:
         if self.state.words and re.search(self.state.words, answer.text):
@@ -103,9 +111,15 @@ class Cell:
         # The installer needs every node, and no suggested command deletes a server that may only be switched off.
         off = [host for host in self.scene.members if not host.init_pid()]
         if self.kind in ("grow", "install") and off and all(host.name in answer.text for host in off):
-            for host in off:
-                self.operator.boot(host)
-            self.operator.wait_booted(off)
+            self.boot(off)
+            need(self.operator.obey("dh1", answer.command), "it fails although the host is back")
+            return "hand"
+
+        if self.state.passes:
+            self.boot(off)
+            self.lab.wait_healthy(MEMBERS)
+            first = next(filter(self.operator.applies, answer.next), None)
+            need(not first or verb_of(first.command) not in ("remove", "replace"), f"the first advice is {first}")
             need(self.operator.obey("dh1", answer.command), "it fails although the host is back")
             return "hand"
 
@@ -127,6 +141,22 @@ class Cell:
             anonymous = ["etcdctl", f"--cacert={CLIENTS}/root/cacert", "--endpoints=https://127.0.0.1:2379", "get", KEY]
             need(self.lab.exec("dh1", anonymous, check=False).returncode != 0, "everybody can read")
 
+    def check_strictly(self) -> None:
+        """The doctor runs on the host with the fault too, which must not offer anything that harms the cluster."""
+        task, *later = self.operator.answers
+        for answer in later:
+            need(answer.command == task.command or answer.state != "refused", f"'{answer.command}' was refused")
+        if self.kind != "doctor" and not self.kind.startswith("replace"):
+            return
+
+        self.boot([host for host in self.scene.members if not host.init_pid()])
+        by_hand.settle(self.lab, self.scene.odd.name)
+        voters = MEMBERS - (self.kind == "doctor" and self.name == "removed-and-back")
+        self.lab.wait_healthy(voters)
+        for host in ("dh1", self.scene.odd.name):
+            need(self.operator.obey(host, "dhetcd doctor"), f"the doctor on {host} still reports an error")
+        self.lab.wait_healthy(voters)
+
     def run(self) -> str:
         """Returns how the job came to succeed: "ok" at once, "led" by its commands, or after a repair by "hand"."""
         command = self.arrange()
@@ -138,4 +168,6 @@ class Cell:
             self.check_as_before(answer, before, wrote)
             result = self.follow(answer)
         self.check_success(wrote)
+        if self.state.strict:
+            self.check_strictly()
         return result

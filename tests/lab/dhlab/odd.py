@@ -90,6 +90,8 @@ class State:
     in_lives: bool = True  # it loses no key, survives a boot, and printed commands mend it
     words: str = ""  # no command can mend it: a message with these words makes a person run `by_hand` on the host
     by_hand: str = ""
+    passes: bool = False  # the host is off, and boots after the first command has ended
+    strict: bool = False  # no printed command may be refused, and a repair or replacement leaves a healthy cluster
 
 
 STATES: dict[str, State] = {}
@@ -208,6 +210,45 @@ def damaged(s: Scene) -> None:
 @state(in_lives=False)
 def member_off(s: Scene) -> None:
     s.members[-1].cut_power()
+
+
+@state(in_lives=False, strict=True, passes=True)
+def rebooting(s: Scene) -> None:
+    member_off(s)
+
+
+@state(in_lives=False, strict=True)
+def restarting(s: Scene) -> None:
+    """Its WAL is damaged, so systemd restarts it without end."""
+    s.fail_to_start(f"for f in {DATA}/member/wal/*.wal; do dd if=/dev/urandom of=$f bs=4k count=1 conv=notrunc; done")
+
+
+@state(in_lives=False, strict=True)
+def wiped(s: Scene) -> None:
+    s.fail_to_start(f"rm -r {DATA}/member")
+
+
+@state(in_lives=False, strict=True)
+def reverted(s: Scene) -> None:
+    """Its disk is an older image, which lacks a write that the member has acknowledged."""
+    folders = "var/lib/etcd var/lib/dhetcd"
+    s.sh(f"systemctl stop dh-etcd; tar -C / -cSf /root/image.tar {folders}; systemctl start dh-etcd")
+    s.lab.wait_healthy(len(s.members))
+    s.etcdctl("put", "/after-the-image", "1")
+    s.sh(f"systemctl stop dh-etcd; cd /; rm -r {folders}; tar -xSpf /root/image.tar")
+    s.odd.cut_power()
+    s.lab.boot(s.odd.name)
+
+
+@state(in_lives=False, strict=True)
+def removed_and_back(s: Scene) -> None:
+    """It was removed while it was off, and has booted since."""
+    member_off(s)
+    s.members[0].exec(["dhetcd", "remove", "--yes", s.members[-1].address], timeout=300)
+    s.lab.boot(s.members[-1].name)
+    wait_until("the host has learned of its removal",
+               lambda: s.sh("systemctl is-enabled dh-etcd || true", s.members[-1]).strip() == "disabled", 120, every=1)
+    wait_until("it is unlocked", lambda: not s.members[-1].path("/var/lib/dhetcd/host/lock.json").exists(), 60)
 
 
 @state()
