@@ -15,6 +15,8 @@
 #include "guidance/job-command.h"
 #include "inspect/certificate-dates.h"
 #include "preflight.h"
+#include "installer/cnf-members.h"
+#include "installer/folder.h"
 #include "installer/state.h"
 
 #define ALREADY_MEMBERS "the nodes are already members of the cluster"
@@ -191,7 +193,20 @@ static int refuse_former_members(const Work *w, Error **reterr) {
 
 /* ---- the member that leaves ---- */
 
+/* Returns why cluster.cnf would refuse an addition instead of the replacement, or NULL. The file may still list a member
+ * that was removed earlier. */
+static Error *find_cnf_obstacle(Work *w) {
+        _cleanup_(installer_done) Installer i = {};
+        _cleanup_free_ Error *why = NULL;
+
+        if (!w->request->kind->runs_installer ||
+            folder_inspect(w->request->options.installer_dir, /* need_jar= */ false, &i, NULL) < 0)
+                return NULL;
+        return cnf_check_after_addition(w, &i, &why) == -EUCLEAN ? TAKE_PTR(why) : NULL;
+}
+
 static int plan_without_old(Work *w, View *v, Error **reterr) {
+        _cleanup_free_ Error *obstacle = NULL;
         const JobCommand addition = { w->request->kind->runs_installer ? "grow" : "add", w->request->options,
                                       w->request->nodes };
         int r;
@@ -203,10 +218,15 @@ static int plan_without_old(Work *w, View *v, Error **reterr) {
                             advise("The old member comes first", "dhetcd replace OLD NEW"));
         if (r < 0)
                 return r;
-        if (!w->needless)
-                return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
-                            advise_job(/* host= */ NULL, PURPOSE("To add %s", w->request->nodes[0]), &addition));
-        return 0;
+        if (w->needless)
+                return 0;
+
+        obstacle = find_cnf_obstacle(w);
+        if (obstacle)
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster, and %s", w->request->old, obstacle,
+                            advise_job(/* host= */ NULL, PURPOSE("Then, to add %s", w->request->nodes[0]), &addition));
+        return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
+                    advise_job(/* host= */ NULL, PURPOSE("To add %s", w->request->nodes[0]), &addition));
 }
 
 /* Returns whether the old member's host answers at the first attempt. */
