@@ -156,46 +156,29 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
 
 /* ---- the whole installation ---- */
 
-int add_examined_hosts(Work *w, char *const *addresses) {
-        STRV_FOREACH (address, addresses) {
-                Host *h;
-                int r;
-
-                if (w->roster.n_hosts >= EXAMINED_HOSTS_MAX || work_find_host(w, *address))
-                        continue;
-
-                r = work_add_host(w, *address, NULL, 0, NULL, NULL, 0, &h);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
-}
-
-static int add_own_host(Work *w, const HostFacts *own, Error **reterr) {
-        char address[ADDRESS_MAX];
-        uint16_t port;
-        Host *h;
-
-        if (work_this_host(w))
-                return 0;
-        if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) >= 0 &&
-            address_is_local(address) > 0)
-                return work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
-
-        return work_add_this_host(w, own, &h, reterr);
+void add_examined_hosts(Work *w, char *const *addresses) {
+        STRV_FOREACH (address, addresses)
+                if (w->roster.n_hosts < EXAMINED_HOSTS_MAX && !work_find_host(w, *address))
+                        work_add_host(w, *address, NULL, 0, NULL, NULL, 0);
 }
 
 static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
-        int r;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+        Host *h;
 
         view_find_member_hosts(v, own, &addresses);
+        add_examined_hosts(w, addresses);
 
-        r = add_examined_hosts(w, addresses);
-        if (r < 0)
-                return r;
+        if (work_this_host(w))
+                return 0;
+        if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) < 0 ||
+            address_is_local(address) <= 0)
+                return work_add_this_host(w, own, &h, reterr);
 
-        return add_own_host(w, own, reterr);
+        work_add_host(w, address, NULL, 0, NULL, NULL, 0);
+        return 0;
 }
 
 /* The roster grows by the hosts whose jobs hold the locks that are found, and by the other side of a split. */
@@ -213,9 +196,7 @@ static int examine_hosts(Work *w, View *v) {
 
                 inspect_related_hosts(v, &related);
 
-                r = add_examined_hosts(w, related);
-                if (r < 0)
-                        return r;
+                add_examined_hosts(w, related);
         } while (w->roster.n_hosts > asked);
 
         inspect_awaited_hosts(INSPECTOR(w), v);

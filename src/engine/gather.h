@@ -29,7 +29,7 @@ int view_gather_members(Work *w, View *v, Error **reterr) _must_check_;
 int view_gather_cluster(Work *w, HostFacts *ret_own, View *v, Error **reterr) _must_check_;
 
 /* Adds those of the hosts to the roster that it lacks, so that view_gather_installation() examines them too. */
-int add_examined_hosts(Work *w, char *const *addresses) _must_check_;
+void add_examined_hosts(Work *w, char *const *addresses);
 
 /* Gathers the cluster, and examines every host that may matter: this one, all members, where no quorum answers those
  * that this host's config.yaml names, and those whose job has locked one of them. They are added to the roster. */

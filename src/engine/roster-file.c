@@ -95,15 +95,12 @@ static HostRole role_of(const RosterHost *stored, unsigned joins) {
 
 static int add_stored_host(Work *w, const RosterHost *stored) {
         Host *h;
-        int r;
 
         if (!stored->address || address_check(stored->address) < 0)
                 return -EBADMSG;
 
-        r = work_add_host(w, stored->address, stored->name, stored->number, stored->peer_url, stored->client_url,
-                          stored->member_id, &h);
-        if (r < 0)
-                return r;
+        h = work_add_host(w, stored->address, stored->name, stored->number, stored->peer_url, stored->client_url,
+                          stored->member_id);
 
         /* A new node may have the address of the member that leaves. */
         h->joins = stored->leaves ? 0 : request_position_of(w->request, stored->address);

@@ -100,15 +100,12 @@ SshOptions work_ssh_options(const Work *w) {
 
 HostClient *work_new_client(const Work *w, const char *address, bool local) {
         SshOptions ssh = work_ssh_options(w);
-        HostClient *client = NULL;
 
-        (void) (host_client_new(address, local, &ssh, w->cancel_fd, &client) < 0);
-        assert(client);
-        return client;
+        return host_client_new(address, local, &ssh, w->cancel_fd);
 }
 
-int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
-                  const char *client_url, uint64_t member_id, Host **ret) {
+Host *work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
+                    const char *client_url, uint64_t member_id) {
         Host *h;
 
         w->roster.hosts = xreallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host));
@@ -132,25 +129,32 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
                 h->role = ROLE_MEMBER;
         h->this_host = address_is_local(address) > 0;
         h->client = work_new_client(w, address, h->this_host);
-
-        *ret = h;
-        return 0;
+        return h;
 }
 
 void work_drop_last_host(Work *w) {
         host_done(w->roster.hosts + --w->roster.n_hosts);
 }
 
-int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **reterr) {
-        char seen[ADDRESS_MAX];
-
+static const char *find_own_address(Work *w, const HostFacts *facts, char seen[static ADDRESS_MAX]) {
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (address_seen_by(h->address, seen) >= 0 && address_check(seen) >= 0)
-                        return work_add_host(w, seen, NULL, 0, NULL, NULL, 0, ret);
+                        return seen;
         STRV_FOREACH (address, facts->addresses)
                 if (address_check(*address) >= 0 && address_is_local(*address) > 0)
-                        return work_add_host(w, *address, NULL, 0, NULL, NULL, 0, ret);
-        return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
+                        return *address;
+        return NULL;
+}
+
+int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **reterr) {
+        char seen[ADDRESS_MAX];
+        const char *address = find_own_address(w, facts, seen);
+
+        if (!address)
+                return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
+
+        *ret = work_add_host(w, address, NULL, 0, NULL, NULL, 0);
+        return 0;
 }
 
 Host *work_node(const Work *w) {

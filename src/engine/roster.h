@@ -115,8 +115,8 @@ SshOptions work_ssh_options(const Work *w); /* borrows from the configuration */
 HostClient *work_new_client(const Work *w, const char *address, bool local);
 
 /* Adds a host with its client; strings are copied. Pointers to other hosts are not valid afterwards. */
-int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
-                  const char *client_url, uint64_t member_id, Host **ret) _must_check_;
+Host *work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
+                    const char *client_url, uint64_t member_id);
 void work_drop_last_host(Work *w);
 /* Adds this host, if it is neither a member nor new, under the address that the others see. */
 int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **reterr) _must_check_;

@@ -45,8 +45,7 @@ typedef struct SshOptions {
 typedef struct HostClient HostClient;
 
 /* Does not connect yet. `local`: the system bus of this machine. cancel_fd may be -1; borrowed. */
-int host_client_new(const char *address, bool local, const SshOptions *ssh, int cancel_fd,
-                    HostClient **ret) _must_check_;
+HostClient *host_client_new(const char *address, bool local, const SshOptions *ssh, int cancel_fd);
 HostClient *host_client_free(HostClient *h); /* closes; ends the ssh process and waits for it */
 DEFINE_CLEANUP(HostClient *, host_client_free)
 void host_client_disconnect(HostClient *h);

@@ -35,9 +35,8 @@ static void try_login(void *item) {
         _cleanup_(host_client_freep) HostClient *client = NULL;
         LoginTrial *t = item;
 
-        t->error = host_client_new(t->address, /* local= */ false, t->ssh, /* cancel_fd= */ -1, &client);
-        if (t->error < 0)
-                return;
+        client = host_client_new(t->address, /* local= */ false, t->ssh, /* cancel_fd= */ -1);
+        return;
 
         t->error = host_describe(client, CALL_TIMEOUT, &t->facts, &t->why);
         t->connect_failed = host_client_connect_failed(client);

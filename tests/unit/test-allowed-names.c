@@ -17,7 +17,7 @@ static int check(const char *list, const char *const names[static MEMBERS], bool
         int r;
 
         for (unsigned i = 0; i < MEMBERS; i++) {
-                assert_int_equal(work_add_host(w, addresses[i], "etcd", i + 1, NULL, NULL, i + 1, &h), 0);
+                h = work_add_host(w, addresses[i], "etcd", i + 1, NULL, NULL, i + 1);
                 h->role = ROLE_MEMBER;
                 if (!names[i])
                         continue;

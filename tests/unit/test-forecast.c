@@ -11,15 +11,14 @@
 
 static Work *make_job(const char *kind, const char *node, const char *options, unsigned members) {
         Work *w = work_fixture(kind, NODES(node), options, "/nonexistent");
-        Host *h;
 
         for (unsigned i = 1; i <= members; i++) {
                 _cleanup_free_ char *address = format("10.9.0.%u", i);
 
-                assert_return_code(work_add_host(w, address, "etcd", i, NULL, NULL, /* member_id= */ i, &h), 0);
+                work_add_host(w, address, "etcd", i, NULL, NULL, /* member_id= */ i);
         }
         if (w->request->kind->adds)
-                assert_return_code(work_add_host(w, node, "etcd", members + 1, NULL, NULL, 0, &h), 0);
+                work_add_host(w, node, "etcd", members + 1, NULL, NULL, 0);
         return w;
 }
 

@@ -85,7 +85,7 @@ static void test_messages(void **state) {
                 _cleanup_free_ Error *why = NULL;
 
                 assert_int_equal(write_file_durable(ssh, script, strlen(script), 0700, (uid_t) -1, (gid_t) -1), 0);
-                assert_int_equal(host_client_new("10.0.0.2", false, &(SshOptions){ .user = "root" }, -1, &h), 0);
+                h = host_client_new("10.0.0.2", false, &(SshOptions){ .user = "root" }, -1);
                 assert_int_equal(host_describe(h, 3 * USEC_PER_SEC, &facts, &why), table[i].error);
                 assert_string_equal(error_first_cause(why, 0), table[i].cause);
                 assert_int_equal(host_client_connect_failed(h), table[i].connect_failed);
@@ -104,7 +104,7 @@ static void test_connect_early(void **state) {
 
         assert_int_equal(write_file_durable(ssh, script, strlen(script), 0700, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(setenv("SYSTEMD_SSH", ssh, 1), 0);
-        assert_int_equal(host_client_new("10.0.0.1", false, &(SshOptions){ .user = "root" }, -1, &h), 0);
+        h = host_client_new("10.0.0.1", false, &(SshOptions){ .user = "root" }, -1);
 
         /* The call uses that connection, and reports its failure. */
         host_client_connect(h);

@@ -17,7 +17,7 @@ static Work *make_work(const char *dir) {
 static void add_member(Work *w, const char *address, const json_t *settings) {
         Host *h;
 
-        assert_return_code(work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h), 0);
+        h = work_add_host(w, address, NULL, 0, NULL, NULL, 0);
         h->facts.config.all_settings = settings;
 }
 

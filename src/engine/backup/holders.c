@@ -44,7 +44,7 @@ static void add_holder(const Work *w, Holders *all, const char *address) {
         added->client = work_new_client(w, address, /* local= */ added == all->items);
 }
 
-int holders_open(const Work *w, char *const *addresses, Holders *ret) {
+void holders_open(const Work *w, char *const *addresses, Holders *ret) {
         char own[256];
 
         add_holder(w, ret, host_own_address(own));
@@ -52,7 +52,6 @@ int holders_open(const Work *w, char *const *addresses, Holders *ret) {
         STRV_FOREACH (address, addresses)
                 if (address_check(*address) >= 0 && address_is_local(*address) <= 0)
                         add_holder(w, ret, *address);
-        return 0;
 }
 
 int holder_list_backups(Holder *h, Error **reterr) {
@@ -107,7 +106,6 @@ static void read_member_urls(char ***ret) {
 
 int holders_gather(const Work *w, Holders *ret, Error **reterr) {
         _cleanup_strv_ char **urls = NULL, **addresses = NULL;
-        int r;
 
         read_member_urls(&urls);
 
@@ -119,9 +117,7 @@ int holders_gather(const Work *w, Holders *ret, Error **reterr) {
                         strv_append(&addresses, address);
         }
 
-        r = holders_open(w, addresses, ret);
-        if (r < 0)
-                return r;
+        holders_open(w, addresses, ret);
 
         return holders_ask(ret, reterr);
 }

@@ -27,7 +27,7 @@ typedef struct Holders {
 void holders_done(Holders *all);
 
 /* Adds this host, and the hosts at these addresses. */
-int holders_open(const Work *w, char *const *addresses, Holders *ret) _must_check_;
+void holders_open(const Work *w, char *const *addresses, Holders *ret);
 /* Fills in the backups of one host. */
 int holder_list_backups(Holder *h, Error **reterr) _must_check_;
 /* Asks all of them at once. Fails only if the job is canceled, or this host does not answer. */

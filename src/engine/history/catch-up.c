@@ -60,11 +60,8 @@ static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (streq(h->address, c->self->address) && (!host || h->joins > 0))
                         host = h;
-        if (!host) {
-                r = work_add_host(w, c->self->address, NULL, 0, NULL, NULL, 0, &host);
-                if (r < 0)
-                        return r;
-        }
+        if (!host)
+                host = work_add_host(w, c->self->address, NULL, 0, NULL, NULL, 0);
         host_set_lost(host, false);
         host_client_set_entry(host->client, history_last_id(c->history));
         host_client_set_coordinator(host->client, coordinator);

@@ -6,20 +6,15 @@
 
 #include "basic/advice.h"
 
-int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) {
+void left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) {
         Host *h;
-        int r;
 
         if (work_find_host(w, address))
-                return 0;
+                return;
 
-        r = work_add_host(w, address, NULL, 0, peer_url, NULL, member_id, &h);
-        if (r < 0)
-                return r;
-
+        h = work_add_host(w, address, NULL, 0, peer_url, NULL, member_id);
         h->role = ROLE_LEFT;
         host_set_lost(h, true);
-        return 0;
 }
 
 void left_out_announce_member(Work *w, const char *address, const MemberIdentity *identity, const char *order) {

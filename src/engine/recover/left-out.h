@@ -7,7 +7,7 @@
 #include "engine/work.h"
 
 /* Pointers to other hosts are not valid afterwards. `peer_url` may be NULL, and `member_id` 0. */
-int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) _must_check_;
+void left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id);
 
 /* Logs what becomes of each. */
 void left_out_report(Work *w);

@@ -12,8 +12,6 @@ static int by_name(const void *a, const void *b) {
 }
 
 static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
-        Host *h;
-
         if (m->learner || !m->endpoint)
                 return fail(reterr, -EBUSY, "member %" PRIx64 " %s", m->id,
                             m->learner ? "is a learner" : "has never started",
@@ -21,8 +19,8 @@ static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
         if (!member_address(m) || !m->peer_url)
                 return fail(reterr, -EUCLEAN, "member '%s' has no URL with an address, which ssh needs", m->name);
 
-        return work_add_host(w, m->address, m->name, (unsigned) w->roster.n_hosts + 1, m->peer_url, m->endpoint, m->id,
-                             &h);
+        work_add_host(w, m->address, m->name, (unsigned) w->roster.n_hosts + 1, m->peer_url, m->endpoint, m->id);
+        return 0;
 }
 
 int choose_all_members(Work *w, Examined *x, Error **reterr) {
@@ -95,7 +93,6 @@ int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[stat
 int choose_member(Work *w, const EtcdMember *m, Error **reterr) {
         _cleanup_free_ char *endpoint = NULL;
         char address[ADDRESS_MAX];
-        Host *h;
         int r;
 
         r = check_member_entry(w, m, address, reterr);
@@ -103,8 +100,8 @@ int choose_member(Work *w, const EtcdMember *m, Error **reterr) {
                 return r;
 
         endpoint = etcd_member_endpoint(m);
-
-        return work_add_host(w, address, m->name, node_number_of(m->name), m->peer_urls[0], endpoint, m->id, &h);
+        work_add_host(w, address, m->name, node_number_of(m->name), m->peer_urls[0], endpoint, m->id);
+        return 0;
 }
 
 bool is_old_member(const Work *w, const EtcdMember *m) {
@@ -117,15 +114,9 @@ bool is_old_member(const Work *w, const EtcdMember *m) {
         return false;
 }
 
-int choose_old_member(Work *w, const EtcdMember *m) {
+void choose_old_member(Work *w, const EtcdMember *m) {
         _cleanup_free_ char *endpoint = etcd_member_endpoint(m);
-        Host *h;
-        int r;
-
-        r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
-        if (r < 0)
-                return r;
+        Host *h = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id);
 
         h->role = !m->learner && *m->name && endpoint ? ROLE_LEAVING : ROLE_LEFT;
-        return 0;
 }

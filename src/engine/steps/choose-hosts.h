@@ -27,4 +27,4 @@ int choose_member(Work *w, const EtcdMember *m, Error **reterr) _must_check_;
 bool is_old_member(const Work *w, const EtcdMember *m);
 
 /* Adds that member, whether or not it votes. */
-int choose_old_member(Work *w, const EtcdMember *m) _must_check_;
+void choose_old_member(Work *w, const EtcdMember *m);

@@ -346,7 +346,6 @@ static int add_further_nodes(const Work *w, const Comparison *answers, View *v) 
         _cleanup_(host_client_freep) HostClient *client = NULL;
         _cleanup_(host_facts_done) HostFacts own = {};
         const SshOptions ssh = work_ssh_options(w);
-        int r;
 
         /* A job with the installer has queried all nodes through its login. */
         for (size_t i = 0; i < answers->n; i++)
@@ -355,9 +354,7 @@ static int add_further_nodes(const Work *w, const Comparison *answers, View *v) 
         if (access(DH_MONIT, F_OK) < 0)
                 return 0;
 
-        r = host_client_new("this host", /* local= */ true, &ssh, /* cancel_fd= */ -1, &client);
-        if (r < 0)
-                return r;
+        client = host_client_new("this host", /* local= */ true, &ssh, /* cancel_fd= */ -1);
 
         /* Without these facts no node is known to accept a login, and all are reported as unchecked. */
         (void) (host_examine(client, CALL_TIMEOUT, &own, NULL) < 0);

@@ -33,14 +33,11 @@ static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, 
         _cleanup_free_ char *name = NULL, *peer_url = NULL, *client_url = NULL;
         const char *one = members->items[0].name; /* "etcd-1": its prefix is every name's */
         Host *h;
-        int r;
 
         name = format("%.*s%u", (int) (strrchr(one, '-') + 1 - one), one, number);
         peer_url = address_url(node, DH_ETCD_PEER_PORT);
         client_url = address_url(node, DH_ETCD_CLIENT_PORT);
-        r = work_add_host(w, node, name, number, peer_url, client_url, 0, &h);
-        if (r < 0)
-                return r;
+        h = work_add_host(w, node, name, number, peer_url, client_url, 0);
         return h->this_host ? fail(reterr, -EINVAL, "%s is this host's own address", node,
                                    advise_text("Start the job on a member"))
                             : 0;
@@ -235,9 +232,8 @@ static bool describe_old_host(Work *w, HostFacts *ret) {
         SshOptions ssh = work_ssh_options(w);
 
         ssh.reconnector = NULL;
-        return address_is_local(w->request->old) == 0 &&
-               host_client_new(w->request->old, /* local= */ false, &ssh, w->cancel_fd, &client) >= 0 &&
-               host_describe(client, CALL_TIMEOUT, ret, NULL) >= 0;
+        client = host_client_new(w->request->old, /* local= */ false, &ssh, w->cancel_fd);
+        return address_is_local(w->request->old) == 0 && host_describe(client, CALL_TIMEOUT, ret, NULL) >= 0;
 }
 
 bool old_member_has_expired(Work *w) {
@@ -261,11 +257,7 @@ static int note_if_host_answers(Work *w, const HostFacts *own, const EtcdMember 
 }
 
 static int plan_as_dead(Work *w, const EtcdMember *old, const char *state) {
-        int r;
-
-        r = choose_old_member(w, old);
-        if (r < 0)
-                return r;
+        choose_old_member(w, old);
 
         work_old_member(w)->role = ROLE_LEFT;
         work_old_member(w)->reach = REACH_LOST;

@@ -22,9 +22,7 @@ static int voter_is_locked(Work *w, const EtcdMember *m, Error **ret_by, Error *
 
         if (m->learner || strv_length(m->peer_urls) != 1 || address_from_url(m->peer_urls[0], address, &port) < 0)
                 return 0;
-        r = work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
-        if (r < 0)
-                return r;
+        h = work_add_host(w, address, NULL, 0, NULL, NULL, 0);
         r = host_describe(h->client, CALL_TIMEOUT, &facts, NULL);
         work_drop_last_host(w);
         return r >= 0 ? other_job_has_locked(w, address, &facts, ret_by, reterr) : r == -ECANCELED ? r : 0;

@@ -152,9 +152,7 @@ int night_begin(Work *w, Error **reterr) {
                 strv_append(&addresses, h->address);
         strv_sort(addresses);
 
-        r = holders_open(w, addresses, &n->holders);
-        if (r < 0)
-                return r;
+        holders_open(w, addresses, &n->holders);
 
         r = wait_for_turn(w, n, reterr);
         if (r < 0)

@@ -41,17 +41,13 @@ static int choose_voters(Work *w, Examined *x, Error **reterr) {
         FOREACH_VIEW_MEMBER (m, v) {
                 char host[HOST_MAX];
                 uint16_t port;
-                Host *h;
-                int r;
 
                 if (m->learner || !m->endpoint || !m->peer_url)
                         continue;
                 if (!member_address(m) && host_from_url(m->peer_url, host, &port) < 0)
                         continue;
 
-                r = work_add_host(w, member_address(m) ?: host, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
-                if (r < 0)
-                        return r;
+                work_add_host(w, member_address(m) ?: host, m->name, ++number, m->peer_url, m->endpoint, m->id);
         }
         return 0;
 }

@@ -56,31 +56,24 @@ static Host *find_former_member(const Work *w, const View *v) {
 }
 
 /* A node that a job of this host has removed, or has not added after all, keeps that job's data. */
-static int add_nodes_of_job(Work *w) {
+static void add_nodes_of_job(Work *w) {
         _cleanup_(job_record_done) JobRecord record = {};
-        int r;
 
         if (!load_named_job(w, &record))
-                return 0;
+                return;
 
-        r = add_examined_hosts(w, record.order.nodes);
-        if (r < 0)
-                return r;
-
-        return add_examined_hosts(w, (char *[]){ (char *) record.order.options.old, NULL });
+        add_examined_hosts(w, record.order.nodes);
+        add_examined_hosts(w, (char *[]){ (char *) record.order.options.old, NULL });
 }
 
 static int find_hosts(Work *w, Examined *x, Error **reterr) {
         const char *job = w->request->options.of_job;
-        int r;
 
         if (job && !job_id_is_valid(job))
                 return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID", SHORT(job),
                             advise("For details, run", "dhetcd plan prune-data"));
 
-        r = add_nodes_of_job(w);
-        if (r < 0)
-                return r;
+        add_nodes_of_job(w);
 
         return view_gather_installation(w, &x->view, reterr);
 }

@@ -36,7 +36,12 @@ static int plan_members(Work *w, Examined *x, Error **reterr) {
                                     advise("Find the ID of the wrong one", "etcdctl.sh member list"),
                                     advise("Then remove it", "etcdctl.sh member remove ID"));
 
-                r = target ? choose_old_member(w, m) : choose_member(w, m, reterr);
+                if (target) {
+                        choose_old_member(w, m);
+                        continue;
+                }
+
+                r = choose_member(w, m, reterr);
                 if (r < 0)
                         return r;
         }

@@ -61,7 +61,6 @@ static int by_name(const void *a, const void *b) {
 
 static int plan_configured_members(Work *w, const HostFacts *own, Error **reterr) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
-        int r;
 
         if (own->left_by || cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
                 return fail(reterr, -ENOENT,
@@ -80,10 +79,7 @@ static int plan_configured_members(Work *w, const HostFacts *own, Error **reterr
 
                 client_url = address_url(address, DH_ETCD_CLIENT_PORT);
 
-                r = work_add_host(w, address, e->name, (unsigned) w->roster.n_hosts + 1, e->peer_url, client_url, 0,
-                                  &h);
-                if (r < 0)
-                        return r;
+                h = work_add_host(w, address, e->name, (unsigned) w->roster.n_hosts + 1, e->peer_url, client_url, 0);
                 h->role = ROLE_MEMBER;
         }
         return choose_this_host(w, own, reterr);

@@ -25,7 +25,6 @@ static int add_own_member(Work *w, Examined *x, Error **reterr) {
         char of_url[ADDRESS_MAX];
         uint16_t port;
         Host *own;
-        int r;
 
         if (address_from_url(f->config.initial_advertise_peer_urls, of_url, &port) >= 0)
                 address = of_url;
@@ -33,10 +32,8 @@ static int add_own_member(Work *w, Examined *x, Error **reterr) {
                 return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
 
         client_url = address_url(address, DH_ETCD_CLIENT_PORT);
-        r = work_add_host(w, address, f->config.name, 1, f->config.initial_advertise_peer_urls,
-                          f->config.advertise_client_urls ?: client_url, 0, &own);
-        if (r < 0)
-                return r;
+        own = work_add_host(w, address, f->config.name, 1, f->config.initial_advertise_peer_urls,
+                            f->config.advertise_client_urls ?: client_url, 0);
 
         return describe_host(w, own, reterr);
 }
@@ -119,29 +116,18 @@ static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
 /* ---- for later steps ---- */
 
 /* Adds the members that will be lost to the roster, and the other hosts that the stuck job has locked. */
-static int leave_others_out(Work *w, const Examined *x) {
+static void leave_others_out(Work *w, const Examined *x) {
         _cleanup_(portable_plan_done) PortablePlan stuck = {};
-        int r;
 
-        FOREACH_VIEW_MEMBER (m, &x->view) {
-                if (!member_address(m) || address_check(m->address) < 0)
-                        continue;
-                r = left_out_add(w, m->address, m->peer_url, /* member_id= */ m->id);
-                if (r < 0)
-                        return r;
-        }
+        FOREACH_VIEW_MEMBER (m, &x->view)
+                if (member_address(m) && address_check(m->address) >= 0)
+                        left_out_add(w, m->address, m->peer_url, /* member_id= */ m->id);
         if (!find_stuck_plan(&x->own, &stuck))
-                return 0;
+                return;
 
-        FOREACH_ITEM (host, &stuck.plan, hosts) {
-                if (!host->address || address_check(host->address) < 0)
-                        continue;
-
-                r = left_out_add(w, host->address, host->peer_url, /* member_id= */ 0);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        FOREACH_ITEM (host, &stuck.plan, hosts)
+                if (host->address && address_check(host->address) >= 0)
+                        left_out_add(w, host->address, host->peer_url, /* member_id= */ 0);
 }
 
 /* rescue-start asks the voters once more. */
@@ -185,9 +171,7 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
 
         rescue_report_plan(w, x);
         warn_of_undecided_restore(w, &x->own);
-        r = leave_others_out(w, x);
-        if (r < 0)
-                return r;
+        leave_others_out(w, x);
 
         if (!w->request->options.confirmed)
                 return end_preview(w, reterr);

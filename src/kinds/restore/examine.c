@@ -82,7 +82,6 @@ static int compare_names(const void *a, const void *b) {
 static int plan_hosts(Work *w, Examined *x, Error **reterr) {
         unsigned number = 0;
         Host *h;
-        int r;
 
         qsort(x->view.cluster.members, x->view.cluster.n_members, sizeof(ViewMember), compare_names);
         FOREACH_VIEW_MEMBER (m, &x->view) {
@@ -93,15 +92,11 @@ static int plan_hosts(Work *w, Examined *x, Error **reterr) {
                 if (m->learner || m->vote_unknown || member_never_started(m)) {
                         restore_say(w, PLAN_ACTION,
                                     "%s will be left out, because it is not known to be a voting member.", m->address);
-                        r = left_out_add(w, m->address, m->peer_url, m->id);
-                        if (r < 0)
-                                return r;
+                        left_out_add(w, m->address, m->peer_url, m->id);
                         continue;
                 }
 
-                r = work_add_host(w, m->address, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
-                if (r < 0)
-                        return r;
+                h = work_add_host(w, m->address, m->name, ++number, m->peer_url, m->endpoint, m->id);
                 h->role = ROLE_MEMBER;
         }
 
