@@ -28,7 +28,7 @@ _printf_(2, 0) static void append_line(char ***list, const char *fmt, va_list ap
         strv_append(list, text);
 }
 
-int action_change(Action *a, const char *fmt, ...) {
+bool action_change(Action *a, const char *fmt, ...) {
         va_list ap;
 
         va_start(ap, fmt);

@@ -19,8 +19,8 @@ typedef struct Action {
 
 void action_done(Action *a);
 
-/* Notes a change that is due. Returns 1 if the caller is to make it, and 0 in a dry run. */
-int action_change(Action *a, const char *fmt, ...) _printf_(2, 3) _must_check_;
+/* Notes a change that is due. Returns true if the caller is to make it, and false in a dry run. */
+bool action_change(Action *a, const char *fmt, ...) _printf_(2, 3);
 void action_note(Action *a, const char *fmt, ...) _printf_(2, 3);
 
 /* Reads a file of root. A missing one is empty. */

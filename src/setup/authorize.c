@@ -45,9 +45,8 @@ static int join_group(Action *a, Error **reterr) {
                 return fail(reterr, -ESRCH, "the user %s, which dhetcd uses for ssh, does not exist", account);
 
         if (!is_in_login_group(user)) {
-                r = action_change(a, "add %s to the group " LOGIN_ACCOUNT, account);
-                if (r <= 0)
-                        return r;
+                if (!action_change(a, "add %s to the group " LOGIN_ACCOUNT, account))
+                        return 0;
 
                 r = run_program((const char *const[]){ "gpasswd", "-a", account, LOGIN_ACCOUNT, NULL }, reterr);
                 if (r < 0)
@@ -70,9 +69,8 @@ static int adapt_old_polkit(Action *a, Error **reterr) {
             !strstr(version, " 0.105"))
                 return 0;
 
-        r = action_change(a, "copy dhetcd's rules for polkit 0.105 to " PKLA_DIR);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "copy dhetcd's rules for polkit 0.105 to " PKLA_DIR))
+                return 0;
 
         r = read_or_empty(DHETCD_DATA_DIR "/" PKLA_NAME, &text, reterr);
         if (r < 0)
@@ -110,12 +108,13 @@ static bool are_all_peers(const Action *a, char *const *addresses) {
         return true;
 }
 
-static int note_accepted(Action *a, char *const *addresses) {
+static void note_accepted(Action *a, char *const *addresses) {
         _cleanup_free_ char *words = strv_join(addresses, ", ");
 
         if (are_all_peers(a, addresses))
-                return action_change(a, SETUP_CHANGE_ACCEPT, a->request.account);
-        return action_change(a, "authorize the key of %s for the user %s", words, a->request.account);
+                action_change(a, SETUP_CHANGE_ACCEPT, a->request.account);
+        else
+                action_change(a, "authorize the key of %s for the user %s", words, a->request.account);
 }
 
 static int authorize_peers(Action *a, Error **reterr) {
@@ -143,7 +142,9 @@ static int authorize_peers(Action *a, Error **reterr) {
                 if (r < 0)
                         return r;
         }
-        return due ? note_accepted(a, due) : 0;
+        if (due)
+                note_accepted(a, due);
+        return 0;
 }
 
 /* Adds the peer to *first_pins if it has no pin yet. A pin that is replaced is a change of its own. */
@@ -176,13 +177,11 @@ static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, Error 
                 return 0;
 
         if (replaced)
-                r = action_change(a, "REPLACE the pinned host key of %s", peer->address);
-        else {
+                action_change(a, "REPLACE the pinned host key of %s", peer->address);
+        else
                 strv_append(first_pins, peer->address);
-                r = 0;
-        }
-        if (r < 0 || a->request.dry_run)
-                return r;
+        if (a->request.dry_run)
+                return 0;
 
         r = store_text(config->ssh_known_hosts_file, edited, 0644, reterr);
         if (r < 0)
@@ -204,11 +203,12 @@ static int pin_peers(Action *a, Error **reterr) {
         }
         if (!first_pins)
                 return 0;
-        if (are_all_peers(a, first_pins))
-                return action_change(a, SETUP_CHANGE_PIN);
-
         words = strv_join(first_pins, ", ");
-        return action_change(a, "pin the host key of %s", words);
+        if (are_all_peers(a, first_pins))
+                action_change(a, SETUP_CHANGE_PIN);
+        else
+                action_change(a, "pin the host key of %s", words);
+        return 0;
 }
 
 int action_authorize(Action *a, Error **reterr) {

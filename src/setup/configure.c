@@ -55,9 +55,8 @@ static int store_settings(Action *a, Error **reterr) {
         if (streq(text, present))
                 return 0;
 
-        r = action_change(a, SETUP_CHANGE_STORE, login ? "the login and " : "");
-        if (r <= 0)
-                return r;
+        if (!action_change(a, SETUP_CHANGE_STORE, login ? "the login and " : ""))
+                return 0;
 
         r = store_text(DROPIN_PATH, text, 0644, reterr);
         if (r < 0)
@@ -80,10 +79,8 @@ static void warn_of_installer_dir(Action *a, const char *dir) {
                             dir);
 
         r = downgrade_check_dir(dir, &why);
-        if (r < 0) {
+        if (r < 0)
                 action_note(a, "dhetcd-add@ will be refused, because %s", error_text(why, r));
-                return;
-        }
 }
 
 static int store_installer_dir(Action *a, Error **reterr) {
@@ -117,9 +114,8 @@ static int store_installer_dir(Action *a, Error **reterr) {
                 return fail(reterr, -EINVAL, "Directory= in [install] would be '%s' in spite of " INSTALLER_DROPIN_PATH,
                             future->install_directory ?: "", advise("For details, run", "dhetcd config"));
 
-        r = action_change(a, "allow anyone who can start dhetcd-add@ to run the installer in %s", dir);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "allow anyone who can start dhetcd-add@ to run the installer in %s", dir))
+                return 0;
 
         r = store_text(INSTALLER_DROPIN_PATH, text, 0644, reterr);
         if (r < 0)
@@ -155,24 +151,21 @@ static int store_recipients(Action *a, Error **reterr) {
                 return 0;
 
         if (mail)
-                r = action_change(a, SETUP_CHANGE_MAIL, mail);
+                action_change(a, SETUP_CHANGE_MAIL, mail);
         else
-                r = action_change(a, "copy the notification recipients to " NOTIFY_CONF);
-        if (r <= 0)
-                return r;
+                action_change(a, "copy the notification recipients to " NOTIFY_CONF);
+        if (a->request.dry_run)
+                return 0;
 
         return store_text(NOTIFY_CONF, text, 0600, reterr);
 }
 
 static int enable_timer(Action *a, const char *timer, Error **reterr) {
-        int r;
-
         if (unit_is("is-enabled", timer) && unit_is("is-active", timer))
                 return 0;
 
-        r = action_change(a, SETUP_CHANGE_ENABLE, timer);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, SETUP_CHANGE_ENABLE, timer))
+                return 0;
 
         return run_program((const char *const[]){ "systemctl", "enable", "--now", timer, NULL }, reterr);
 }

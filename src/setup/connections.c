@@ -13,7 +13,7 @@
 
 /* Reads the start of a file of /proc. A process that has ended has an empty one. */
 static const char *read_start(char ret[static LINE_SIZE], const char *path) {
-        _cleanup_(fclosep) FILE *f = path ? fopen(path, "re") : NULL;
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
 
         ret[f ? fread(ret, 1, LINE_SIZE - 1, f) : 0] = '\0';
         return ret;

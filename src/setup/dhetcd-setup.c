@@ -122,7 +122,7 @@ static int answer_request(void) {
 
         json = setup_answer_write(&a.answer);
         text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-        if (!text || (r < 0 && !a.answer.error))
+        if (!text)
                 return EXIT_FAILURE;
 
         printf("\n" SETUP_ANSWER_MARK "%s\n", text);

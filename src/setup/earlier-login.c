@@ -105,20 +105,18 @@ static int find_dependent_hosts(const SetupRequest *request, const Config *curre
         _cleanup_strv_ char **known = NULL, **outside = NULL;
         _cleanup_(login_trials_done) LoginTrials trials = {};
         const SshOptions ssh = login_options(current);
-        int r = 0;
+        int r;
 
         list_trusted_hosts(&known);
-        RET_GATHER(r, list_cnf_nodes(&known));
-        list_scheduled_nodes(&known);
-        append_addresses(&known, current->ssh_host_names);
+        r = list_cnf_nodes(&known);
         if (r < 0)
                 return r;
+        list_scheduled_nodes(&known);
+        append_addresses(&known, current->ssh_host_names);
 
-        STRV_FOREACH (address, known) {
-                if (is_in_setup(request, (char *[]){ *address, NULL }) || !may_log_in(current, *address))
-                        continue;
-                strv_append(&outside, *address);
-        }
+        STRV_FOREACH (address, known)
+                if (!is_in_setup(request, (char *[]){ *address, NULL }) && may_log_in(current, *address))
+                        strv_append(&outside, *address);
 
         logins_try(&ssh, outside, &trials);
 
@@ -131,8 +129,8 @@ static int find_dependent_hosts(const SetupRequest *request, const Config *curre
 
 /* ---- the decision ---- */
 
-/* Tries the current user and key, with the addresses and ports that the setup stores. Returns 1 if all peers answer. */
-static int reaches_all_peers(const Action *a, const Config *current) {
+/* Tries the current user and key, with the addresses and ports that the setup stores. Returns true if all answer. */
+static bool reaches_all_peers(const Action *a, const Config *current) {
         _cleanup_(login_trials_done) LoginTrials trials = {};
         SshOptions ssh = login_options(a->future);
 
@@ -142,8 +140,8 @@ static int reaches_all_peers(const Action *a, const Config *current) {
 
         FOREACH_ITEM (trial, &trials, items)
                 if (trial->error < 0)
-                        return 0;
-        return 1;
+                        return false;
+        return true;
 }
 
 /* A member that the setup leaves out does not accept the new key. A dead one does not count, because the node that
@@ -193,12 +191,9 @@ int earlier_login_is_needed(Action *a, Error **reterr) {
         if (!dependent && a->request.has_named_hosts)
                 return 0;
 
-        r = reaches_all_peers(a, current);
-        if (r < 0)
-                return r;
         if (dependent)
-                return keep_for_dependent_hosts(a, dependent, /* reaches_peers= */ r > 0, reterr);
-        if (r == 0)
+                return keep_for_dependent_hosts(a, dependent, reaches_all_peers(a, current), reterr);
+        if (!reaches_all_peers(a, current))
                 return 0;
 
         /* The operator has named no hosts, so future members that setup cannot know about may depend on the login. */

@@ -87,9 +87,8 @@ static int find_key(Action *a, Error **reterr) {
         if (a->answer.key)
                 return 0;
 
-        r = action_change(a, SETUP_CHANGE_KEY);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, SETUP_CHANGE_KEY))
+                return 0;
 
         r = make_key(comment, reterr);
         if (r < 0)

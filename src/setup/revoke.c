@@ -51,9 +51,8 @@ static int remove_line(Action *a, Revoked *v, LoginFile *file, Error **reterr) {
                 v->from = format("%s,%s", v->address, key->from);
         }
 
-        r = action_change(a, "remove the key of %s from %s", v->address, file->path);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "remove the key of %s from %s", v->address, file->path))
+                return 0;
 
         r = login_file_replace(file, v->address, NULL, reterr);
         if (r < 0)
@@ -102,9 +101,8 @@ static int end_connections(Action *a, const Revoked *v, Error **reterr) {
         if (r == 0)
                 return 0;
 
-        r = action_change(a, "close the open ssh connections of %s", v->address);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "close the open ssh connections of %s", v->address))
+                return 0;
 
         r = connections_end(v->account, v->from ?: v->address);
         if (r < 0)
@@ -205,9 +203,8 @@ static int forget_login(Action *a, Error **reterr) {
         if (streq(text, present))
                 return 0;
 
-        r = action_change(a, "remove the login from " DROPIN_PATH);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "remove the login from " DROPIN_PATH))
+                return 0;
 
         return store_text(DROPIN_PATH, text, 0644, reterr);
 }
@@ -220,9 +217,8 @@ static int disable_timer(Action *a, const char *timer, Error **reterr) {
         if (path_exists(LOGIN_IDENTITY_FILE) == 0 || !unit_is("is-enabled", timer))
                 return 0;
 
-        r = action_change(a, "disable %s", timer);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "disable %s", timer))
+                return 0;
 
         r = bus_open_with_event(&bus, reterr);
         if (r < 0)
@@ -243,9 +239,8 @@ static int delete_own_key(Action *a, Error **reterr) {
         if (path_exists(LOGIN_IDENTITY_FILE) == 0)
                 return 0;
 
-        r = action_change(a, "delete the ssh key " LOGIN_IDENTITY_FILE);
-        if (r <= 0)
-                return r;
+        if (!action_change(a, "delete the ssh key " LOGIN_IDENTITY_FILE))
+                return 0;
 
         for (size_t i = 0; i < ELEMENTSOF(files); i++) {
                 r = unlink_durable(files[i]);
