@@ -156,8 +156,8 @@ static int parse_schedule_file(const char *path, const char *node, Pool **pool, 
         return 0;
 }
 
-/* Returns -ENOENT if the folder has only the operator's own drop-ins. */
-static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *ret) {
+/* Returns false if the folder has only the operator's own drop-ins. */
+static bool read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *ret) {
         _cleanup_free_ char *path = add_timer_path(dir, node);
         _cleanup_free_ Error *why = NULL;
         const char *on;
@@ -166,7 +166,7 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
 
         r = parse_schedule_file(path, node, pool, &ret->schedule, &why);
         if (r == -ENOENT)
-                return r;
+                return false;
 
         if (lstat(path, &st) == 0)
                 ret->since_usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
@@ -179,7 +179,7 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
                 on = ret->schedule.on;
                 r = read_note(dir, node, on, pool, &ret->last, &why);
                 if (r >= 0)
-                        return 0;
+                        return true;
         }
 
         ret->calendar = on;
@@ -190,7 +190,7 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
         };
         ret->damage = pool_take(pool, error_copy(CAUSE(why, r)));
         ret->unreadable = ret->damage->text;
-        return 0;
+        return true;
 }
 
 static void list_timer_nodes(const char *dir, char ***nodes) {
@@ -214,20 +214,14 @@ static void list_timer_nodes(const char *dir, char ***nodes) {
 
 int add_timers_read(const char *dir, ScheduleList *ret) {
         _cleanup_strv_ char **nodes = NULL;
-        int r;
 
         *ret = (ScheduleList){};
         list_timer_nodes(dir, &nodes);
 
         ret->items = pool_calloc(&ret->pool, strv_length(nodes), sizeof(ScheduleEntry));
 
-        STRV_FOREACH (node, nodes) {
-                r = read_entry(dir, *node, &ret->pool, ret->items + ret->n_items);
-                if (r == -ENOENT)
-                        continue;
-                if (r < 0)
-                        return r;
-                ret->n_items++;
-        }
+        STRV_FOREACH (node, nodes)
+                if (read_entry(dir, *node, &ret->pool, ret->items + ret->n_items))
+                        ret->n_items++;
         return 0;
 }

@@ -109,16 +109,16 @@ static int restore_owner(const char *path, const PlaceOwner *owner, Error **rete
 const PlaceNote *data_place_inspect(const char *path, bool parent, Pool **pool) {
         PlaceOwner *owner = pool_calloc(pool, 1, sizeof(PlaceOwner));
         PlaceNote *note = pool_calloc(pool, 1, sizeof(PlaceNote));
-        const char *copy = pool_strdup(pool, path);
         DataDirectoryState state;
         DataPlace p;
 
-        if (!copy)
-                return NULL;
         if (data_place_find(path, &p, NULL) < 0 || data_directory_state(p.path, &state, NULL) < 0)
                 return NULL;
 
-        *note = (PlaceNote){ .path = copy, .state = (int) state, .owner = read_owner(p.path, owner), .parent = parent };
+        *note = (PlaceNote){ .path = pool_strdup(pool, path),
+                             .state = (int) state,
+                             .owner = read_owner(p.path, owner),
+                             .parent = parent };
         return note;
 }
 

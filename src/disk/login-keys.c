@@ -37,14 +37,14 @@ static const char *after(const char *word, const char *prefix) {
         return word && strncmp(word, prefix, strlen(prefix)) == 0 ? word + strlen(prefix) : NULL;
 }
 
-/* A line counts by its comment alone, so that one whose options were edited can still be revoked. Returns 1 for a line
- * of setup, and 0 for any other. */
-static int parse_line(const char *start, const char *end, Pool **pool, LoginKey *ret) {
+/* A line counts by its comment alone, so that one whose options were edited can still be revoked. Returns whether the
+ * line is one of setup. */
+static bool parse_line(const char *start, const char *end, Pool **pool, LoginKey *ret) {
         const char *first = NULL, *type = NULL, *blob = NULL, *address = NULL, *from, *number;
         char *line, *word, *rest = NULL;
 
         if (!memmem(start, (size_t) (end - start), MARK, strlen(MARK)))
-                return 0;
+                return false;
 
         line = pool_take(pool, xstrndup(start, (size_t) (end - start)));
 
@@ -57,7 +57,7 @@ static int parse_line(const char *start, const char *end, Pool **pool, LoginKey 
                 blob = word;
         }
         if (!address || !type || *first == '#' || address_check(address) < 0)
-                return 0;
+                return false;
 
         from = after(first, OPTIONS) ?: "";
         number = after(strtok_r(NULL, BLANKS, &rest), NEW_AFTER);
@@ -67,7 +67,7 @@ static int parse_line(const char *start, const char *end, Pool **pool, LoginKey 
                 .from = pool_take(pool, xstrndup(from, strcspn(from, "\""))),
                 .new_after = number ? strtoll(number, NULL, 10) : -1,
         };
-        return 1;
+        return true;
 }
 
 static const char *next_line(const char *end) {
@@ -81,13 +81,9 @@ int login_keys_parse(const char *text, LoginKeys *ret) {
 
         for (const char *line = text, *end; *line; line = next_line(end)) {
                 LoginKey key;
-                int r;
 
                 end = strchrnul(line, '\n');
-                r = parse_line(line, end, &ret->pool, &key);
-                if (r < 0)
-                        return r;
-                if (r == 0)
+                if (!parse_line(line, end, &ret->pool, &key))
                         continue;
                 if (ret->n_items == KEYS_MAX)
                         return -E2BIG;
@@ -119,7 +115,6 @@ int login_keys_find_line(const char *text, const char *address, const char *key)
 
         for (const char *line = text, *end; *line; line = next_line(end), number++) {
                 LoginKey found;
-                int r;
 
                 end = strchrnul(line, '\n');
                 if (line[strspn(line, BLANKS)] == '#')
@@ -129,10 +124,7 @@ int login_keys_find_line(const char *text, const char *address, const char *key)
                 if (has_comment_of(line, end, address))
                         return number;
 
-                r = parse_line(line, end, &pool, &found);
-                if (r < 0)
-                        return r;
-                if (r > 0 && streq(found.address, address))
+                if (parse_line(line, end, &pool, &found) && streq(found.address, address))
                         return number;
         }
         return 0;
@@ -204,13 +196,9 @@ int login_keys_replace(const char *text, const char *address, const LoginKey *ke
 
         for (const char *line = text, *end; *line; line = next_line(end)) {
                 LoginKey found;
-                int r;
 
                 end = strchrnul(line, '\n');
-                r = parse_line(line, end, &pool, &found);
-                if (r < 0)
-                        return r;
-                if (r == 0 || !streq(found.address, address))
+                if (!parse_line(line, end, &pool, &found) || !streq(found.address, address))
                         out = mempcpy(out, line, (size_t) (next_line(end) - line));
         }
 
@@ -356,10 +344,8 @@ int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, E
         int r;
 
         r = login_keys_replace(f->text, address, key, &text);
-        if (r == -EINVAL)
-                return fail(reterr, r, "the key or the addresses of %s are invalid", SHORT(address));
         if (r < 0)
-                return r;
+                return fail(reterr, r, "the key or the addresses of %s are invalid", SHORT(address));
         if (streq(text, f->text))
                 return 0;
 

@@ -70,8 +70,6 @@ static int check_program(const char *const *directories, const char *path, bool 
                             minor);
 
         etcd = etcd_minor_version(directories, minor);
-        if (etcd < 0)
-                return etcd;
         if (etcd > 0 && etcd != minor)
                 return fail(reterr, -EOPNOTSUPP, "%s is from etcd 3.%d, but this host has etcd 3.%d", path, minor,
                             etcd);

@@ -95,10 +95,7 @@ int host_roots(char ***ret, Error **reterr) {
         if (r >= 0)
                 r = add_elsewhere(&roots, DH_CLIENT_DIR, /* directory= */ false, reterr);
         STRV_FOREACH (file, host_unit_files)
-                if (r >= 0) {
-                        strv_append(&roots, *file);
-                        r = 0;
-                }
+                strv_append(&roots, *file);
         if (r >= 0)
                 r = add_elsewhere(&roots, DH_ETCD_CONFIG, /* directory= */ true, reterr);
         if (r >= 0 && config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0) {

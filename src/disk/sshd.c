@@ -201,7 +201,7 @@ bool sshd_choose(const Sshd *s, const SshdWish *wish, SshdListener *ret) {
 /* ---- this host's sshd ---- */
 
 /* sshd rewrites its command line to "sshd: /usr/sbin/sshd -D OPTIONS [listener] …". */
-static int add_running_options(const char *unit, char ***argv) {
+static bool add_running_options(const char *unit, char ***argv) {
         const char *const show[] = { "systemctl", "show", "--property=MainPID", "--value", unit, NULL };
         _cleanup_free_ char *pid = NULL, *path = NULL;
         _cleanup_(fclosep) FILE *f = NULL;
@@ -209,12 +209,12 @@ static int add_running_options(const char *unit, char ***argv) {
         size_t n;
 
         if (program_read(show, ASK_SECONDS, &pid) != 0)
-                return 0;
+                return false;
 
         path = format("/proc/%lu/cmdline", strtoul(pid, NULL, 10));
         f = fopen(path, "re");
         if (!f)
-                return 0;
+                return false;
 
         n = fread(line, 1, sizeof(line) - 1, f);
         for (size_t i = 0; i < n; i++)
@@ -224,36 +224,32 @@ static int add_running_options(const char *unit, char ***argv) {
         for (const char *word = strtok_r(strstr(line, " -") ?: line + n, " ", &rest); word && *word != '[';
              word = strtok_r(NULL, " ", &rest))
                 strv_append(argv, word);
-        return 1;
+        return true;
 }
 
 /* Returns whether sshd has printed its settings. With -T alone it needs /run/sshd, which a socket-activated sshd has
  * only from its first login on. With -G it does not, but OpenSSH knows that option only from 9.3 on. */
-static int read_settings(char ***argv, char **ret) {
+static bool read_settings(char ***argv, char **ret) {
         _cleanup_free_ char *output = NULL;
 
         if (program_read((const char *const *) *argv, ASK_SECONDS, &output) == 0) {
                 *ret = TAKE_PTR(output);
-                return 1;
+                return true;
         }
         strv_append(argv, "-G");
 
         return program_read((const char *const *) *argv, ASK_SECONDS, ret) == 0;
 }
 
-static int run_sshd(const char *connection, const char *unit, Sshd *ret) {
+static bool run_sshd(const char *connection, const char *unit, Sshd *ret) {
         _cleanup_strv_ char **argv =
                 strv_copy((char *const[]){ (char *) "sshd", (char *) "-T", (char *) "-C", (char *) connection, NULL });
         _cleanup_free_ char *output = NULL;
-        int r;
 
-        r = unit ? add_running_options(unit, &argv) : 1;
-        if (r <= 0)
-                return r;
-
-        r = read_settings(&argv, &output);
-        if (r <= 0)
-                return r;
+        if (unit && !add_running_options(unit, &argv))
+                return false;
+        if (!read_settings(&argv, &output))
+                return false;
 
         sshd_done(ret);
         sshd_parse(output, ret);
@@ -267,13 +263,9 @@ static int ask_at_port(const char *account, const char *from, const char *own_ad
         _cleanup_free_ char *connection =
                 format("user=%s,host=%s,addr=%s,laddr=%s,lport=%u", account, from, from, own_address, port);
 
-        for (size_t i = 0; i < ELEMENTSOF(units); i++) {
-                int r = run_sshd(connection, units[i], ret);
-                if (r < 0)
-                        return r;
-                if (r > 0)
+        for (size_t i = 0; i < ELEMENTSOF(units); i++)
+                if (run_sshd(connection, units[i], ret))
                         return 0;
-        }
         return fail(reterr, -EIO, "sshd does not tell its settings",
                     advise("For details, run", "sshd -T -C %s", connection));
 }

@@ -63,16 +63,14 @@ static int resolve_staged_path(const Stage *s, const char *path, LinkOwner *owne
                                     *rest = xstrdup(left + n + length);
                 char target[PATH_MAX];
 
-                free(left);
-                left = NULL;
+                free(TAKE_PTR(left));
                 read_link(s, next, owner, target);
                 if (*target) {
                         if (++links > LINKS_MAX)
                                 return -ELOOP;
                         left = format("%s%s", target, rest);
-                        if (*target != '/')
-                                continue;
-                        *real = '\0';
+                        if (*target == '/')
+                                *real = '\0';
                         continue;
                 }
                 left = TAKE_PTR(rest);
@@ -297,8 +295,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, Error **reterr) {
                 if (r >= 0)
                         r = take_anew(&s, reterr);
         }
-        if (s.copies)
-                RET_GATHER(r, remove_copies(&s, r < 0 ? NULL : reterr));
+        RET_GATHER(r, remove_copies(&s, r < 0 ? NULL : reterr));
         return r;
 }
 

@@ -24,10 +24,8 @@ static int list_units(const Call *c, char ***ret, Error **reterr) {
                 r = sd_bus_message_enter_container(answer, 'a', "(ssssssouso)");
         while (r >= 0 && (r = sd_bus_message_read(answer, "(ssssssouso)", &unit, NULL, NULL, NULL, NULL, NULL, NULL,
                                                   NULL, NULL, NULL)) > 0)
-                if (!streq(unit, own)) {
+                if (!streq(unit, own))
                         strv_append(ret, unit);
-                        r = 0;
-                }
         return r < 0 ? fail(reterr, r, "the running units cannot be listed: %s", error.message ?: strerror(-r)) : 0;
 }
 

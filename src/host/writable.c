@@ -65,18 +65,18 @@ static int add_snapshots(char ***list, const Call *c, Error **reterr) {
         _cleanup_strv_ char **all = NULL;
         int r = snapshot_list(folder, /* made= */ false, &all, reterr);
 
+        if (r < 0)
+                return r;
         STRV_FOREACH (snapshot, all) {
                 _cleanup_strv_ char **directories = NULL;
 
-                if (r >= 0)
-                        r = snapshot_directories(*snapshot, &directories, reterr);
+                r = snapshot_directories(*snapshot, &directories, reterr);
+                if (r < 0)
+                        return r;
                 STRV_FOREACH (path, directories)
-                        if (r >= 0) {
-                                add_writable(list, *path, strlen(*path));
-                                r = 0;
-                        }
+                        add_writable(list, *path, strlen(*path));
         }
-        return r;
+        return 0;
 }
 
 /* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
@@ -90,9 +90,8 @@ static void add_places(char ***list, const Call *c) {
         FOREACH_ITEM (place, &before.places, items) {
                 DataPlace p;
 
-                if (data_place_find(place->path, &p, NULL) < 0)
-                        continue;
-                add_writable(list, p.parent, strlen(p.parent));
+                if (data_place_find(place->path, &p, NULL) >= 0)
+                        add_writable(list, p.parent, strlen(p.parent));
         }
 }
 
@@ -104,8 +103,7 @@ static int add_for_method(char ***list, const Call *c, Error **reterr) {
         if (c->flags & METHOD_DATA_ONLY)
                 return 0;
 
-        strv_append(list, "-/run/systemd/system");
-        /* for member.c and transfer-watch.c */
+        strv_append(list, "-/run/systemd/system"); /* for member.c and transfer-watch.c */
         if (!(c->flags & METHOD_UNDOES))
                 return add_configuration(list, reterr);
 

@@ -262,9 +262,6 @@ static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
                 .etcd_groups = input->groups,
         };
 
-        if (!found)
-                return -EILSEQ;
-
         answer->survey = found;
         return survey(&request, found);
 }

@@ -30,9 +30,6 @@ static json_t *failure_write(const char *what, int error, const Error *why) {
         _cleanup_(survey_answer_done) SurveyAnswer part = {};
         char *failures[] = { pool_format(&part.pool, "%s: %s", what, error_line(&part, error, why)), NULL };
 
-        if (!failures[0])
-                return NULL;
-
         part.failures = failures;
         return survey_answer_write(&part);
 }

@@ -203,15 +203,9 @@ int backup_store_list(const BackupStore *s, StoredBackups *ret) {
 
         ret->items = pool_calloc(&ret->pool, json_object_size(ids), sizeof(StoredBackup));
 
-        json_object_foreach (ids, id, unused) {
-                int r = backup_store_find(s, id, &ret->pool, ret->items + ret->n_items);
-
-                if (r == -ENOENT)
-                        continue;
-                if (r < 0)
-                        return r;
-                ret->n_items++;
-        }
+        json_object_foreach (ids, id, unused)
+                if (backup_store_find(s, id, &ret->pool, ret->items + ret->n_items) >= 0)
+                        ret->n_items++;
         qsort(ret->items, ret->n_items, sizeof(StoredBackup), compare_by_moment);
         mark_strays(ret);
         return 0;

@@ -327,9 +327,9 @@ static bool is_utf8(const char *text) {
         return json;
 }
 
-/* Returns 1 if the folder has a certificate that is not renewed. */
-static int prepare_folder(const Call *c, const Stage *s, const PackageArchive *p, const Membership *m,
-                          const char *folder, Renewal *renewal) {
+/* Returns whether the folder has a certificate that is not renewed. */
+static bool prepare_folder(const Call *c, const Stage *s, const PackageArchive *p, const Membership *m,
+                           const char *folder, Renewal *renewal) {
         KeyPair pair = {};
         int r;
 
@@ -337,21 +337,21 @@ static int prepare_folder(const Call *c, const Stage *s, const PackageArchive *p
         if (r == -ENOENT)
                 r = open_folder(s, folder, ".pem", &renewal->pool, &pair);
         if (r == -ENOENT)
-                return 0;
+                return false;
         if (r < 0 || !is_utf8(pair.cert) || !is_utf8(pair.key))
-                return 1;
+                return true;
 
         FOREACH_ITEM (other, renewal, clients)
                 if (streq(other->cert, pair.cert))
-                        return 0; /* folders share the files by links */
+                        return false; /* folders share the files by links */
         FOREACH_ITEM (other, renewal, clients)
                 if (streq(other->key, pair.key))
-                        return 1;
+                        return true;
         if (!find_successor(c, p, m, &renewal->pool, &pair))
-                return 1;
+                return true;
 
         renewal->clients[renewal->n_clients++] = pair;
-        return 0;
+        return false;
 }
 
 static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
@@ -373,13 +373,10 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
         if (r < 0)
                 return r;
 
-        for (size_t i = 0; i < folders->n; i++) {
-                r = prepare_folder(c, s, package, &membership, folders->items[i].name, renewal);
-                if (r < 0)
-                        return r;
-                if (r > 0 && is_utf8(folders->items[i].name))
+        for (size_t i = 0; i < folders->n; i++)
+                if (prepare_folder(c, s, package, &membership, folders->items[i].name, renewal) &&
+                    is_utf8(folders->items[i].name))
                         *kept++ = folders->items[i].name;
-        }
         return 0;
 }
 
@@ -400,10 +397,9 @@ static int list_losses(Renewal *renewal, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                if (!lost)
-                        continue;
+                if (lost)
 
-                *losses++ = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
+                        *losses++ = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
         }
 
         return 0;

@@ -88,25 +88,25 @@ static int set_cluster_id(const Stage *s, const char *folder, const ConfigureReq
         return 0;
 }
 
-/* Returns 1 if the entry is the password of one of these folders, and was changed. */
-static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
+/* Returns whether the entry is the password of one of these folders, and was changed. */
+static bool set_packaged_password(PackageEntry *e, const json_t *passwords) {
         _cleanup_free_ char *folder = NULL, *text = NULL;
         const char *password, *name;
 
         if (!package_entry_is_file(e) || !streq(package_client_file(e), "password"))
-                return 0;
+                return false;
         folder = xstrndup(e->path, strlen(e->path) - strlen("/password"));
 
         name = strrchr(folder, '/');
         password = client_login_of(passwords, name ? name + 1 : folder).password;
         if (!password || first_line_is(e->data, password))
-                return 0;
+                return false;
 
         text = format("%s%s", password, e->data + strcspn(e->data, "\r\n"));
         package_entry_set_data(e, text, strlen(text));
         explicit_bzero(text, strlen(text));
 
-        return 1;
+        return true;
 }
 
 /* A package that is missing or broken stays so; the doctor reports it. */
@@ -118,13 +118,8 @@ static int set_packaged_passwords(const Stage *s, const json_t *passwords, Error
         if (stage_path_of_account(s, DH_PACKAGE, &path, NULL) < 0 || package_archive_read_file(path, &p, NULL) < 0)
                 return 0;
 
-        for (size_t i = 0; i < p->n; i++) {
-                int r = set_packaged_password(p->entries + i, passwords);
-
-                if (r < 0)
-                        return r;
-                changed = changed || r > 0;
-        }
+        for (size_t i = 0; i < p->n; i++)
+                changed |= set_packaged_password(p->entries + i, passwords);
         return changed ? package_store(path, p, reterr) : 0;
 }
 

@@ -74,18 +74,6 @@ void admin_user_done(AdminUser *a) {
         strv_free(a->used_files);
 }
 
-/* Returns 1 if the caller passed an earlier answer; 0 if not. */
-static int read_known_admin(const AdminUserAnswer *known, AdminUser *ret) {
-        if (!known)
-                return 0;
-
-        *ret = (AdminUser){ .name = xstrdup(known->user), .uid = known->uid, .gid = known->gid };
-        STRV_FOREACH (assignment, known->variables)
-                add_account_variable(ret, *assignment);
-
-        return 1;
-}
-
 static bool has_content(const char *path) {
         struct stat st;
 
@@ -219,10 +207,8 @@ static int list_secrets(char ***ret, Error **reterr) {
         for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *real = paths[i] ? realpath(paths[i], NULL) : NULL;
 
-                if (!real)
-                        continue;
-
-                strv_append(&secrets, real);
+                if (real)
+                        strv_append(&secrets, real);
         }
         if (!secrets)
                 return fail(reterr, -ENOENT, "%s was not found", DHETCD_STATE_DIR);
@@ -287,9 +273,12 @@ int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, E
         Reading first;
         int r;
 
-        r = read_known_admin(known, ret);
-        if (r != 0)
-                return r < 0 ? r : 0;
+        if (known) {
+                *ret = (AdminUser){ .name = xstrdup(known->user), .uid = known->uid, .gid = known->gid };
+                STRV_FOREACH (assignment, known->variables)
+                        add_account_variable(ret, *assignment);
+                return 0;
+        }
         if (path_exists(DH_USERS_FILE) <= 0)
                 return fail(reterr, -ENOENT, "%s does not exist", DH_USERS_FILE,
                             advise_text("Install Deephaven on this host first"));

@@ -228,7 +228,7 @@ static int add_data_entry(int fd, const char *path, const struct stat *st, void 
         c->bytes += S_ISREG(st->st_mode) ? (uint64_t) st->st_blocks * 512 : 0;
         if (S_ISLNK(st->st_mode)) {
                 free(c->link);
-                c->link = strdup(path);
+                c->link = xstrdup(path);
         }
         return 0;
 }
@@ -469,7 +469,7 @@ static void add_lock(HostFacts *facts) {
 static int copy_into(HostFacts *facts, const RecordType *type, const void *record, void *ret) {
         const json_t *json = pool_take_json(&facts->pool, record_write(type, record));
 
-        if (!json || !ret)
+        if (!json)
                 return -EILSEQ;
         return record_read(type, json, &facts->pool, ret, NULL);
 }

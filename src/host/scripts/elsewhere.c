@@ -228,7 +228,7 @@ static int record_result(const Call *c, const char *step, const void *record, Er
         const ElsewhereNote *note = record;
         _cleanup_free_ char *path = snapshot_path(c, step, note->run), *name = run_name(step, note->run);
         _cleanup_(in_place_done) InPlace in_place = { .ended = boot_since(c, note->begun), .begun = note->begun };
-        _cleanup_strv_ char **roots = NULL, **sudo_logs = NULL;
+        _cleanup_strv_ char **roots = NULL, **sudo_logs = sudo_logs_find(SUDOERS);
         int r;
 
         /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots. */
@@ -236,10 +236,6 @@ static int record_result(const Call *c, const char *step, const void *record, Er
                 roots = strv_copy(note->paths);
                 add_unit_files(&roots);
         }
-
-        r = sudo_logs_find(SUDOERS, &sudo_logs);
-        if (r < 0)
-                return r;
 
         in_place.displaced = pool_format(&in_place.pool, DISPLACED_DIR "/%s/%s", c->job, name);
         in_place.spared = pool_texts(&in_place.pool, sudo_logs);

@@ -312,12 +312,8 @@ static int copy_folders(const Call *c, Surroundings *around, Error **reterr) {
 }
 
 /* sudo makes a log that does not exist yet. A folder at the top, such as /var, is not opened for that. */
-static int allow_sudo_logs(Surroundings *around) {
-        int r;
-
-        r = sudo_logs_find(SUDOERS, &around->sudo_logs);
-        if (r < 0)
-                return r;
+static void allow_sudo_logs(Surroundings *around) {
+        around->sudo_logs = sudo_logs_find(SUDOERS);
 
         STRV_FOREACH (log, around->sudo_logs) {
                 _cleanup_free_ char *folder = xstrdup(*log);
@@ -327,7 +323,6 @@ static int allow_sudo_logs(Surroundings *around) {
                 if (*folder && !streq(folder, *log) && strchr(folder + 1, '/'))
                         strv_append_once(&around->writable, folder);
         }
-        return 0;
 }
 
 /* Folders are copied here. isolation_enter() provides for files, and for paths that do not exist. */
@@ -398,9 +393,7 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
         if (r < 0)
                 return r;
 
-        r = allow_sudo_logs(around);
-        if (r < 0)
-                return r;
+        allow_sudo_logs(around);
 
         r = make_more_copies(config, around, reterr);
         if (r < 0)

@@ -52,10 +52,10 @@ static void add_option(const char *line, const char *option, char ***logs) {
                 add_log(logs, path);
 }
 
-static int read_sudoers(const char *path, unsigned depth, char ***logs);
+static void read_sudoers(const char *path, unsigned depth, char ***logs);
 
 /* `directive` is the rest of a line after "@include" or "#include". */
-static int read_included(const char *from, const char *directive, unsigned depth, char ***logs) {
+static void read_included(const char *from, const char *directive, unsigned depth, char ***logs) {
         bool is_folder = strncmp(directive, "dir", strlen("dir")) == 0;
         _cleanup_free_ char *name = copy_value(directive + (is_folder ? strlen("dir") : 0)), *pattern = NULL;
         _cleanup_(globfree) glob_t found = {};
@@ -65,22 +65,17 @@ static int read_included(const char *from, const char *directive, unsigned depth
 
         (void) glob(pattern, 0, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
-                int r;
-
                 if (is_folder && strpbrk(strrchr(found.gl_pathv[i], '/'), ".~")) /* as sudo does */
                         continue;
-                r = read_sudoers(found.gl_pathv[i], depth + 1, logs);
-                if (r < 0)
-                        return r;
+                read_sudoers(found.gl_pathv[i], depth + 1, logs);
         }
-        return 0;
 }
 
-static int read_line(const char *path, const char *line, unsigned depth, char ***logs) {
+static void read_line(const char *path, const char *line, unsigned depth, char ***logs) {
         if (strchr("@#", *line) && *line && strncmp(line + 1, "include", strlen("include")) == 0)
                 return read_included(path, line + strlen("@include"), depth, logs);
         if (*line == '#')
-                return 0;
+                return;
 
         add_option(line, "iolog_dir", logs);
 
@@ -88,38 +83,26 @@ static int read_line(const char *path, const char *line, unsigned depth, char **
 
         if (strcasestr(line, "log_output") || strcasestr(line, "log_input"))
                 add_log(logs, SESSIONS);
-        return 0;
 }
 
-static int read_sudoers(const char *path, unsigned depth, char ***logs) {
+static void read_sudoers(const char *path, unsigned depth, char ***logs) {
         _cleanup_free_ char *text = NULL;
         char *saved = NULL;
 
         if (depth > INCLUDES_MAX || read_file(path, SUDOERS_SIZE_MAX, /* follow= */ true, &text, NULL) < 0)
-                return 0;
+                return;
 
-        for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved)) {
-                int r;
-
-                r = read_line(path, line + strspn(line, BLANKS), depth, logs);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
+                read_line(path, line + strspn(line, BLANKS), depth, logs);
 }
 
-int sudo_logs_find(const char *sudoers, char ***ret) {
-        _cleanup_strv_ char **logs = NULL;
-        int r;
+char **sudo_logs_find(const char *sudoers) {
+        char **logs = NULL;
 
         /* The rules may come from a directory service. */
         if (path_exists(SESSIONS) > 0)
                 add_log(&logs, SESSIONS);
 
-        r = read_sudoers(sudoers, 0, &logs);
-        if (r < 0)
-                return r;
-
-        *ret = TAKE_PTR(logs);
-        return 0;
+        read_sudoers(sudoers, 0, &logs);
+        return logs;
 }

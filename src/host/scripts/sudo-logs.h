@@ -9,5 +9,5 @@
 #define SUDOERS "/etc/sudoers"
 
 /* Lists the usual place of these logs, and the files and folders that a file of sudoers(5) names. A log that the file
- * asks for may not exist yet. */
-int sudo_logs_find(const char *sudoers, char ***ret) _must_check_;
+ * asks for may not exist yet. Caller frees. */
+char **sudo_logs_find(const char *sudoers) _must_check_;
