@@ -23,13 +23,11 @@ static bool is_below(const char *path, const char *dir) {
 }
 
 static bool is_of_system(const char *path) {
-        static const char *const dirs[] = { "/bin",  "/boot", "/dev",  "/etc", "/lib", "/lib64",
-                                            "/proc", "/root", "/sbin", "/sys", "/usr", "/var/lib/dhetcd" };
+        static char *const dirs[] = { "/bin",   "/boot",           "/dev",  "/etc",  "/lib",
+                                      "/lib64", "/proc",           "/root", "/sbin", "/sys",
+                                      "/usr",   "/var/lib/dhetcd", NULL };
 
-        for (size_t i = 0; i < ELEMENTSOF(dirs); i++)
-                if (streq(path, dirs[i]) || is_below(path, dirs[i]))
-                        return true;
-        return false;
+        return strv_covers(dirs, path);
 }
 
 int data_path_find(const char *path, const char *elsewhere, char **ret, Error **reterr) {

@@ -17,14 +17,13 @@
 /* ---- copies of the key ---- */
 
 static void add_matching(const char *pattern, char ***list) {
-        glob_t found = {};
+        _cleanup_(globfree) glob_t found = {};
 
         if (glob(pattern, 0, NULL, &found) == GLOB_NOSPACE)
                 out_of_memory();
 
         STRV_FOREACH (path, found.gl_pathv)
                 strv_append(list, *path);
-        globfree(&found);
 }
 
 int revocation_list_files(const Sshd *sshd, const char *account, char ***ret) {

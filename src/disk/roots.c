@@ -43,15 +43,14 @@ static int add_tree(char ***roots, const char *path, Error **reterr) {
 
 /* Root's own links may lead elsewhere. Nobody's lead into what the whole system trusts. */
 static int add_elsewhere(char ***roots, const char *path, bool directory, Error **reterr) {
-        static const char *const of_system[] = { "/etc/ssl", "/etc/pki", "/usr", "/etc/ca-certificates" };
+        static char *const of_system[] = { "/etc/ssl", "/etc/pki", "/usr", "/etc/ca-certificates", NULL };
         _cleanup_free_ char *real = path ? realpath(path, NULL) : NULL, *trusted = NULL;
         int r;
 
         if (!real || strv_covers(*roots, real))
                 return 0;
-        for (size_t i = 0; i < ELEMENTSOF(of_system); i++)
-                if (path_is_below(real, of_system[i]))
-                        return 0; /* it is read, and never changed */
+        if (strv_covers(of_system, real))
+                return 0; /* it is read, and never changed */
         r = untrusted_path_resolve(path, &trusted, reterr);
         if (r < 0)
                 return r;

@@ -75,11 +75,6 @@ static int add_unit_file(sd_bus *bus, const char *unit, BootMounts *mounts) {
         return 0;
 }
 
-/* snapd enables a unit for every revision of every snap, and none of them concerns etcd. */
-static bool is_of_snap(const char *unit) {
-        return strncmp(unit, "snap-", strlen("snap-")) == 0;
-}
-
 static int add_enabled_units(sd_bus *bus, BootMounts *mounts) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         int r;
@@ -100,8 +95,9 @@ static int add_enabled_units(sd_bus *bus, BootMounts *mounts) {
                 if (r <= 0)
                         return r;
 
-                unit = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
-                if (is_of_snap(unit))
+                unit = basename(file);
+                /* snapd enables a unit for every revision of every snap, and none of them concerns etcd. */
+                if (starts_with(unit, "snap-"))
                         continue;
 
                 r = add_unit_file(bus, unit, mounts);

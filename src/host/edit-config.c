@@ -10,13 +10,22 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
-#include "deephaven/yaml/config-yaml.h"
 #include "protocol/method-files.h"
 
 #define EDITS_MAX 16U
 
 char *call_package_path(const Call *c) {
         return format("%s/" PACKAGE_FOLDER "/" PACKAGE_NAME, c->dir);
+}
+
+int stage_read_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
+        if (r < 0)
+                return r;
+        return config_yaml_read(path, ret, reterr);
 }
 
 /* A number or a boolean for etcd; those of auto-compaction are strings. */

@@ -72,7 +72,7 @@ static int work_on_note(const Call *c, const char *step, const NoteKind *kind, N
         if (r < 0)
                 return fail_prefix(reterr, r, "%s is damaged", path);
 
-        return work(c, step, note, reterr);
+        return work ? work(c, step, note, reterr) : 1;
 }
 
 int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **reterr) {

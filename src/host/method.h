@@ -58,7 +58,7 @@ typedef int (*NoteWork)(const Call *c, const char *step, const void *note, Error
 
 /* Only the first note of a step counts. */
 int call_note(const Call *c, const NoteKind *kind, const void *note, Error **reterr) _must_check_;
-/* Calls `work` for the note of each step; 1 where any of them returned 1. */
+/* Calls `work` for the note of each step; 1 where any of them returned 1. Without `work`, 1 if there is a note. */
 int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **reterr) _must_check_;
 int call_forget_note(const Call *c, const char *step, const NoteKind *kind, Error **reterr) _must_check_;
 int call_forget_notes(const Call *c, Error **reterr) _must_check_;

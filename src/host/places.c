@@ -75,12 +75,8 @@ int places_keep_data(const Call *c, const char *path, DataDirectoryState was, Er
         return call_note(c, &note_kind, &(DataNote){ .path = path, .state = (int) was }, reterr);
 }
 
-static int is_one(const Call *c, const char *step, const void *note, Error **reterr) {
-        return 1;
-}
-
 int places_any_prepared(const Call *c, Error **reterr) {
-        return call_each_note(c, &note_kind, is_one, reterr);
+        return call_each_note(c, &note_kind, /* work= */ NULL, reterr);
 }
 
 /* What was moved aside comes back, and what etcd has written since is moved aside in its turn. */

@@ -16,8 +16,7 @@
 static void add_writable(char ***list, const char *path, size_t n) {
         _cleanup_free_ char *text = format("-%.*s", (int) n, path);
 
-        if (!strv_contains(*list, text))
-                strv_append(list, text);
+        strv_append_once(list, text);
 }
 
 /* Where etcd's data is, which root may have put elsewhere. */

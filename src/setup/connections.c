@@ -49,7 +49,7 @@ static bool runs_bridge(const char *pid, bool or_grandchild) {
 
 static bool has_socket(const char *folder, char *const *sockets) {
         _cleanup_free_ char *pattern = format("%s/fd/*", folder);
-        glob_t found = {};
+        _cleanup_(globfree) glob_t found = {};
         bool has = false;
 
         if (glob(pattern, GLOB_NOSORT, NULL, &found) != 0)
@@ -60,14 +60,13 @@ static bool has_socket(const char *folder, char *const *sockets) {
 
                 has |= readlink(*link, target, sizeof(target) - 1) > 0 && strv_contains(sockets, target);
         }
-        globfree(&found);
         return has;
 }
 
 /* Returns the number of connections. An ordinary account may have others from the same host, which run no bridge. */
 static int signal_connections(const char *account, const char *from, int signal) {
         _cleanup_strv_ char **sockets = NULL;
-        glob_t found = {};
+        _cleanup_(globfree) glob_t found = {};
         int n = 0, r;
 
         r = revocation_list_sockets(from, NULL, &sockets);
@@ -87,7 +86,6 @@ static int signal_connections(const char *account, const char *from, int signal)
                 (void) kill((pid_t) strtol(pid, NULL, 10), signal);
                 n++;
         }
-        globfree(&found);
         return n;
 }
 

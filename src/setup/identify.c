@@ -113,8 +113,8 @@ static void add_sources(const char *destination, char ***list) {
 
                 if (getnameinfo(i->ai_addr, i->ai_addrlen, to, sizeof(to), NULL, 0, NI_NUMERICHOST) != 0)
                         continue;
-                if (address_seen_by(to, own) >= 0 && address_check(own) >= 0 && !strv_contains(*list, own))
-                        strv_append(list, own);
+                if (address_seen_by(to, own) >= 0 && address_check(own) >= 0)
+                        strv_append_once(list, own);
         }
         freeaddrinfo(found);
 }
@@ -137,9 +137,8 @@ static void find_sources(Action *a) {
 static void add_host_key(const char *public_file, char ***list) {
         _cleanup_free_ char *key = read_public_key(public_file, NULL);
 
-        if (!key || strv_contains(*list, key))
-                return;
-        strv_append(list, key);
+        if (key)
+                strv_append_once(list, key);
 }
 
 static void add_configured_host_keys(const SetupRequest *request, char ***list) {
@@ -156,14 +155,13 @@ static void add_configured_host_keys(const SetupRequest *request, char ***list) 
 }
 
 static void add_usual_host_keys(char ***list) {
-        glob_t found = {};
+        _cleanup_(globfree) glob_t found = {};
 
         if (glob("/etc/ssh/ssh_host_*_key.pub", 0, NULL, &found) != 0)
                 return;
 
         STRV_FOREACH (path, found.gl_pathv)
                 add_host_key(*path, list);
-        globfree(&found);
 }
 
 static int find_host_keys(Action *a, Error **reterr) {

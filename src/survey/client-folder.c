@@ -16,8 +16,7 @@
 
 static void pem_file_done(PemFile *file) {
         free_secret(file->text);
-        if (file->fd >= 0)
-                close(file->fd);
+        closep(&file->fd);
 }
 
 ClientFolder *client_folder_free(ClientFolder *folder) {

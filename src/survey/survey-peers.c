@@ -44,8 +44,7 @@ static void peers_done(Peers *peers) {
         for (size_t i = 0; i < peers->n; i++) {
                 etcd_client_free(peers->items[i].client);
                 free(peers->items[i].why);
-                if (peers->items[i].ca_fd >= 0)
-                        close(peers->items[i].ca_fd);
+                closep(&peers->items[i].ca_fd);
         }
 }
 

@@ -79,14 +79,9 @@ static int point_to_copies(const Stage *s, ConfigYaml *c, Error **reterr) {
 
 /* Reads the copy of config.yaml. The paths of its certificates and keys become those of their copies. */
 static int read_staged_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
-        _cleanup_free_ char *path = NULL;
         int r;
 
-        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
-        if (r < 0)
-                return r;
-
-        r = config_yaml_read(path, ret, reterr);
+        r = stage_read_config(s, ret, reterr);
         if (r < 0)
                 return r;
 
@@ -192,15 +187,6 @@ static int check_authorities(const ClientFolders *folders, const KeyPair *pair, 
         return 0;
 }
 
-static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
-        static const char program[] = DH_CONFIG_PACKAGER;
-        const char *const argv[] = { program, "etcd", "unpackage-server", c->request.renew.number, NULL };
-        _cleanup_free_ char *package = call_package_path(c);
-
-        return script_run(c, &(Script){ .name = "unpackage-server", .argv = argv, .package = package, .stage = s },
-                          reterr);
-}
-
 static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
                           Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *old = NULL, *new = NULL;
@@ -221,7 +207,7 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         if (r < 0)
                 return r;
 
-        r = unpack_server(c, s, reterr);
+        r = script_run_packager(c, s, "unpackage-server", c->request.renew.number, reterr);
         if (r < 0)
                 return r;
 

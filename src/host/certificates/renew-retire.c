@@ -10,6 +10,7 @@
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "host/clients/client-folder.h"
+#include "host/edit-config.h"
 #include "key-pair.h"
 
 typedef struct Retirement {
@@ -97,14 +98,14 @@ static int retire_for_clients(const Stage *s, const Retirement *retirement, Erro
 }
 
 static int retire_for_peers(const Stage *s, const Retirement *retirement, Error **reterr) {
-        _cleanup_free_ char *path = NULL, *peers = NULL, *users = NULL;
+        _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(free_secretp) char *text = NULL;
         int r;
 
         /* A host without a member has nothing to drop. */
-        if (stage_path(s, DH_ETCD_CONFIG, &path, NULL) < 0 || config_yaml_read(path, &config, NULL) < 0 ||
-            !config->peer.trusted_ca_file || stage_path(s, config->peer.trusted_ca_file, &peers, NULL) < 0)
+        if (stage_read_config(s, &config, NULL) < 0 || !config->peer.trusted_ca_file ||
+            stage_path(s, config->peer.trusted_ca_file, &peers, NULL) < 0)
                 return 0;
         if (config->client.trusted_ca_file && stage_path(s, config->client.trusted_ca_file, &users, NULL) >= 0 &&
             streq(peers, users))

@@ -325,14 +325,6 @@ int clients_update(const Call *c, const Stage *s, const ConfigureRequest *reques
         return member_trust_drop(c, s, &u.membership, reterr);
 }
 
-/* json_string() refuses a text that is not UTF-8. */
-static void set_text(json_t *object, const char *key, const char *text) {
-        json_t *value = text ? json_string(text) : NULL;
-
-        if (value)
-                json_object_set_new(object, key, value);
-}
-
 int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *request, json_t **ret, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *all = json_object();
@@ -354,9 +346,10 @@ int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *reque
                 r = edit_folder(&u, f, &edit);
                 if (r < 0)
                         return r;
-                set_text(files, "endpoints", edit.endpoints ?: f->endpoints.text);
-                set_text(files, "cacert", edit.cacerts[0] ?: f->cacerts[0].text);
-                (void) json_object_set(all, f->name, files); /* fails for a name that is not UTF-8 */
+                /* jansson leaves out a text that is NULL, and a text or a name that is not UTF-8. */
+                (void) json_object_set_new(files, "endpoints", json_string(edit.endpoints ?: f->endpoints.text));
+                (void) json_object_set_new(files, "cacert", json_string(edit.cacerts[0] ?: f->cacerts[0].text));
+                (void) json_object_set(all, f->name, files);
         }
 
         *ret = TAKE_PTR(all);

@@ -5,16 +5,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-
-static int read_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
-        _cleanup_free_ char *path = NULL;
-        int r;
-
-        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
-        if (r < 0)
-                return r;
-        return config_yaml_read(path, ret, reterr);
-}
+#include "host/edit-config.h"
 
 static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit, TrustChanges *changes,
                         Error **reterr) {
@@ -50,7 +41,7 @@ static int edit_both(const Stage *s, const TrustEdit *peers, const TrustEdit *us
         TrustChanges changes;
         int r;
 
-        r = read_config(s, &config, reterr);
+        r = stage_read_config(s, &config, reterr);
         if (r < 0)
                 return r;
         r = edit_trusted(s, config->peer.trusted_ca_file, peers, &changes, reterr);
@@ -94,7 +85,7 @@ int member_trust_drop(const Call *c, const Stage *s, const Membership *m, Error 
         int r;
 
         /* A host without a member has nothing to drop, and a file that no job can edit has nothing of dhetcd's. */
-        if (!m->certificates_known || read_config(s, &config, NULL) < 0 || !config->peer.trusted_ca_file ||
+        if (!m->certificates_known || stage_read_config(s, &config, NULL) < 0 || !config->peer.trusted_ca_file ||
             stage_path(s, config->peer.trusted_ca_file, &peers, NULL) < 0)
                 return 0;
         if (config->client.trusted_ca_file && stage_path(s, config->client.trusted_ca_file, &users, NULL) >= 0 &&

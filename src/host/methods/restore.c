@@ -178,12 +178,8 @@ static int undo_swap(const Call *c, const char *step, const void *record, Error 
         return data_swap_undo(path, tag, note->keep_used, reterr);
 }
 
-static int is_noted(const Call *c, const char *step, const void *record, Error **reterr) {
-        return 1;
-}
-
 int restore_undo(const Call *c, Error **reterr) {
-        if (history_has_decision(c->job) && call_each_note(c, &note_kind, is_noted, NULL) != 0)
+        if (history_has_decision(c->job) && call_each_note(c, &note_kind, /* work= */ NULL, NULL) != 0)
                 return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
         return call_each_note(c, &note_kind, undo_swap, reterr);
 }

@@ -21,22 +21,20 @@
 #include "host/settings.h"
 #include "protocol/method-files.h"
 
-static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, Error **reterr) {
-        _cleanup_free_ char *package = call_package_path(c);
-        static const char program[] = DH_CONFIG_PACKAGER;
-        const char *const argv[] = { program, "etcd", action, number, NULL };
-
-        return script_run(c, &(Script){ .name = action, .argv = argv, .package = package, .stage = stage }, reterr);
-}
-
 /* Whether etcd may read these files is not known yet: the script that enables it may give them to etcd. */
-static int check_files_of_config(const Stage *s, const ConfigYaml *config, Error **reterr) {
+static int check_etcd_files(const Stage *s, Error **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        int r;
+
+        r = stage_read_config(s, &config, reterr);
+        if (r < 0)
+                return r;
+
         const char *const paths[] = { config->client.cert_file, config->client.key_file, config->client.trusted_ca_file,
                                       config->peer.cert_file,   config->peer.key_file,   config->peer.trusted_ca_file };
 
         for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *copy = NULL;
-                int r;
 
                 if (!paths[i])
                         continue;
@@ -50,42 +48,20 @@ static int check_files_of_config(const Stage *s, const ConfigYaml *config, Error
         return 0;
 }
 
-static int read_unpacked_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
-        _cleanup_free_ char *path = NULL;
-        int r;
-
-        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
-        if (r < 0)
-                return r;
-
-        return config_yaml_read(path, ret, reterr);
-}
-
 /* A failure's evidence is the output of the last script, so config.yaml is checked before the next script runs. */
 static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = run_packager(c, s, "unpackage-server", c->request.unpack.number, reterr);
+        r = script_run_packager(c, s, "unpackage-server", c->request.unpack.number, reterr);
         if (r < 0)
                 return r;
 
-        r = read_unpacked_config(s, &config, &why);
+        r = stage_read_config(s, &config, &why);
         if (r < 0)
                 return fail(reterr, r, "the Deephaven scripts reported success, but %s", CAUSE(why, r));
         return 0;
-}
-
-static int check_etcd_files(const Stage *s, Error **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        int r;
-
-        r = read_unpacked_config(s, &config, reterr);
-        if (r < 0)
-                return r;
-
-        return check_files_of_config(s, config, reterr);
 }
 
 static int check_unpacked(const Stage *s, const char *package, Error **reterr) {
@@ -130,7 +106,7 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         r = unpack_server(c, stage, reterr);
         if (r < 0)
                 return r;
-        r = run_packager(c, stage, "unpackage-client", NULL, reterr);
+        r = script_run_packager(c, stage, "unpackage-client", NULL, reterr);
         if (r < 0)
                 return r;
         r = check_unpacked(stage, package, &why);
@@ -195,7 +171,7 @@ static int check_cluster_id(const Stage *s, const char *id, Error **reterr) {
         _cleanup_free_ char *latest = NULL;
         int r;
 
-        r = read_unpacked_config(s, &config, reterr);
+        r = stage_read_config(s, &config, reterr);
         if (r < 0)
                 return r;
 

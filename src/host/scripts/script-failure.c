@@ -57,14 +57,12 @@ static char *last_path(const char *line) {
 
 /* Many programs keep their files in these folders, so a snapshot of a whole one would be large, or out of date. */
 static bool is_shared_folder(const char *path) {
-        static const char *const shared[] = { "/var/cache", "/var/lib",   "/var/log",   "/var/opt",
-                                              "/var/spool", "/usr/bin",   "/usr/lib",   "/usr/lib64",
-                                              "/usr/sbin",  "/usr/share", "/usr/local", "/usr/lib/systemd/system" };
+        static char *const shared[] = { "/var/cache", "/var/lib",   "/var/log",   "/var/opt",
+                                        "/var/spool", "/usr/bin",   "/usr/lib",   "/usr/lib64",
+                                        "/usr/sbin",  "/usr/share", "/usr/local", "/usr/lib/systemd/system",
+                                        NULL };
 
-        for (size_t i = 0; i < ELEMENTSOF(shared); i++)
-                if (streq(path, shared[i]))
-                        return true;
-        return !strchr(path + 1, '/');
+        return strv_contains(shared, path) || !strchr(path + 1, '/');
 }
 
 /* Returns what to name in WritePaths=: the folder of the path, since its next file is likely to be there too. */

@@ -20,6 +20,7 @@
 #include "disk/data-path.h"
 #include "disk/roots.h"
 #include "elsewhere.h"
+#include "host/edit-config.h"
 #include "isolation.h"
 #include "protocol/method-files.h"
 #include "script-failure.h"
@@ -35,6 +36,10 @@
 #define JOB_GRACE (15 * USEC_PER_SEC) /* how much longer than the unit's own timeout dhetcd waits */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
 #define EXIT_EXEC 203 /* as in systemd.exec(5) */
+
+static const char *program_of(const Script *s) {
+        return basename(s->argv[0]);
+}
 
 /* ---- the guard ---- */
 
@@ -159,7 +164,6 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
                             *folders = data_folders_describe(), *variables = strv_join(c->admin.variables, " ");
         _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE;
-        const char *identifier = strrchr(s->argv[0], '/') + 1;
         _cleanup_strv_ char **binds = NULL;
         int r;
 
@@ -174,12 +178,11 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
         add_copies(&binds, around->copies, s->stage ? s->stage->roots : NULL);
 
         /* A copy of a folder may cover one of these. */
-        STRV_FOREACH (log, around->sudo_logs) {
+        STRV_FOREACH (log, around->sudo_logs)
                 if (path_exists(*log) > 0) {
                         strv_append(&binds, *log);
                         strv_append(&binds, *log);
                 }
-        }
 
         r = unit_io_open_input(unit, variables, &input, reterr);
         if (r < 0)
@@ -202,7 +205,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .private_network = around->isolation != NULL,
                 .binds = binds,
                 .emptied = DH_ETCD_DATA_ROOT,
-                .log = { .identifier = identifier, .job = c->job, .step = c->step, .host = c->address },
+                .log = { .identifier = program_of(s), .job = c->job, .step = c->step, .host = c->address },
         };
         return transient_unit_run(c->bus, &u, call_timeout(c) + JOB_GRACE, ret_result, reterr);
 }
@@ -418,12 +421,6 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
 /* A process serves one call, whose scripts run one after another. */
 static struct { char program[NAME_MAX + 1], unit[NAME_MAX + 1]; } last_run;
 
-static const char *program_of(const Script *s) {
-        const char *slash = strrchr(s->argv[0], '/');
-
-        return slash ? slash + 1 : s->argv[0];
-}
-
 void script_add_evidence(Error **error) {
         if (*last_run.unit)
                 script_attach_lines(error, last_run.program, last_run.unit);
@@ -521,4 +518,12 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
                 return r;
 
         return elsewhere_replace(c, around.folder_snapshot, around.folder_copies, reterr);
+}
+
+int script_run_packager(const Call *c, const Stage *stage, const char *action, const char *number, Error **reterr) {
+        static const char program[] = DH_CONFIG_PACKAGER;
+        const char *const argv[] = { program, "etcd", action, number, NULL };
+        _cleanup_free_ char *package = call_package_path(c);
+
+        return script_run(c, &(Script){ .name = action, .argv = argv, .package = package, .stage = stage }, reterr);
 }

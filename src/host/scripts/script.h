@@ -19,6 +19,10 @@ typedef struct Script {
 /* Runs the script. Returns 0 if it succeeded. */
 int script_run(const Call *c, const Script *s, Error **reterr) _must_check_;
 
+/* Runs "config_packager.sh etcd ACTION [NUMBER]" on the copies, with the job's package. */
+int script_run_packager(const Call *c, const Stage *stage, const char *action, const char *number,
+                        Error **reterr) _must_check_;
+
 /* If this process has run a script, its last lines become the evidence of the message. A script that reports success
  * may still be the cause of a failure. */
 void script_add_evidence(Error **error);

@@ -15,9 +15,8 @@
 static void add_log(char ***logs, const char *path) {
         _cleanup_free_ char *real = realpath(path, NULL);
 
-        if (strv_contains(*logs, real ?: path) || path_is_below(real ?: path, "/dev"))
-                return;
-        strv_append(logs, real ?: path);
+        if (!path_is_below(real ?: path, "/dev"))
+                strv_append_once(logs, real ?: path);
 }
 
 /* Returns the value at the start of the text, which may be quoted. Caller frees. */
