@@ -134,12 +134,12 @@ char **restore_program_command(const RestoreCommand *c) {
                 NULL,
         };
         _cleanup_free_ char *bump = format("--bump-revision=%lld", (long long) c->bump);
-        _cleanup_strv_ char **command = strv_copy((char *const *) always);
+        char **command = strv_copy((char *const *) always);
 
         if (c->bump > 0) {
                 strv_append(&command, bump);
                 strv_append(&command, "--mark-compacted");
         }
 
-        return TAKE_PTR(command);
+        return command;
 }

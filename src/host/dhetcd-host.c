@@ -85,13 +85,6 @@ static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
         return r < 0 ? r : method->run(c, ret, reterr);
 }
 
-/* A unit finds its request in a file. */
-static int read_unit_request(Call *c, const char *job, const char *step, MethodFiles *files, Error **reterr) {
-        *files = method_files(job, step, c->method);
-
-        return json_file_read(files->request, &c->json, reterr);
-}
-
 static json_t *make_result(int error, const json_t *answer, const Error *why) {
         _cleanup_json_ json_t *empty = json_object();
         _cleanup_free_ Error *problem = NULL;
@@ -134,9 +127,10 @@ int main(int argc, char *argv[]) {
                 return 2;
         }
         c.method = argv[1];
-        if (is_unit)
-                r = read_unit_request(&c, argv[2], argv[3], &files, &why);
-        else
+        if (is_unit) { /* A unit finds its request in a file. */
+                files = method_files(argv[2], argv[3], c.method);
+                r = json_file_read(files.request, &c.json, &why);
+        } else
                 r = method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);

@@ -128,9 +128,8 @@ static void keep_output(const Call *c, const char *unit, const UnitIo *output, E
         _cleanup_free_ char *text = NULL;
         _cleanup_strv_ char **lines = NULL;
         char address[256];
-        size_t size;
 
-        if (read_open_file(output->fd, MONIT_OUTPUT_SIZE_MAX, &text, &size) < 0)
+        if (read_open_file(output->fd, MONIT_OUTPUT_SIZE_MAX, &text, NULL) < 0)
                 return;
 
         lines = output_last_lines(text);
@@ -145,7 +144,6 @@ static void keep_output(const Call *c, const char *unit, const UnitIo *output, E
 int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) {
         _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         _cleanup_free_ char *unit = monit_unit_name();
-        size_t size;
         int r;
 
         assert(verb);
@@ -167,7 +165,7 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
                 return r;
         }
 
-        r = read_open_file(output.fd, MONIT_OUTPUT_SIZE_MAX, ret, &size);
+        r = read_open_file(output.fd, MONIT_OUTPUT_SIZE_MAX, ret, NULL);
         if (r < 0)
                 return fail_to_read(reterr, r, "the output of dh_monit", MONIT_OUTPUT_SIZE_MAX);
         return 0;

@@ -146,10 +146,8 @@ static int make_folder(const Call *c, Error **reterr) {
 
 int call_run_unit(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
-        _cleanup_(method_files_done) MethodFiles files = {};
+        _cleanup_(method_files_done) MethodFiles files = method_files(c->job, c->step, c->method);
         int r;
-
-        files = method_files(c->job, c->step, c->method);
 
         r = host_call_add(c->json, &(HostCall){ .host = c->address, .again = path_exists(files.request) != 0 });
         if (r < 0)

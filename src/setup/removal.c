@@ -89,12 +89,11 @@ int removal_check_idle(Error **reterr) {
 
 static int list_backup_directory(void) {
         _cleanup_(stored_backups_done) StoredBackups backups = {};
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_free_ char *real = NULL;
         size_t n = 0;
         int r;
 
-        config = config_load_lenient(NULL);
         if (!config->backup_directory)
                 return 0;
 

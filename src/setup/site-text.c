@@ -170,7 +170,6 @@ static bool has_all(char *const *list, char *const *wanted) {
 
 int known_hosts_with(const char *text, const char *name, char *const *keys, char **ret, bool *ret_replaced) {
         _cleanup_strv_ char **pinned = NULL;
-        _cleanup_free_ char *edited = NULL;
         MemStream stream;
         FILE *f;
         int r;
@@ -194,8 +193,6 @@ int known_hosts_with(const char *text, const char *name, char *const *keys, char
         copy_without_pins(f, text, name);
         STRV_FOREACH (key, keys)
                 fprintf(f, "%s %s\n", name, *key);
-        edited = memstream_finish(&stream);
-
-        *ret = TAKE_PTR(edited);
+        *ret = memstream_finish(&stream);
         return 0;
 }

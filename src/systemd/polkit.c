@@ -216,11 +216,9 @@ static int question_new(Polkit *p, sd_bus_message *m, uid_t uid, const char *act
         p->n++;
 
         /* A method may need two actions. The question about the first one is freed before this one is answered. */
-        for (const Question *earlier = q->next; earlier && !q->granted; earlier = earlier->next) {
-                if (earlier->message != m || !earlier->authorized)
-                        continue;
-                q->granted = xstrdup(earlier->action);
-        }
+        for (const Question *earlier = q->next; earlier && !q->granted; earlier = earlier->next)
+                if (earlier->message == m && earlier->authorized)
+                        q->granted = xstrdup(earlier->action);
 
         r = send_question(q, details);
         if (r < 0)

@@ -24,9 +24,8 @@ uint64_t scheduled_shutdown_parse(const char *text) {
 
 uint64_t scheduled_shutdown_of_this_host(void) {
         _cleanup_free_ char *text = NULL;
-        size_t size;
 
-        if (read_file(SCHEDULED_SHUTDOWN_FILE, FILE_SIZE_MAX, /* follow= */ false, &text, &size) < 0)
+        if (read_file(SCHEDULED_SHUTDOWN_FILE, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
                 return 0;
         return scheduled_shutdown_parse(text);
 }

@@ -43,8 +43,8 @@ static int connect_to_bus(sd_event *event, sd_bus **ret) {
 }
 
 int bus_open_with_event(sd_bus **ret, Error **reterr) {
-        _cleanup_free_ BusHandle *handle = xmalloc(sizeof(BusHandle));
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        BusHandle *handle;
         int r;
 
         r = sd_event_new(&event);
@@ -55,8 +55,9 @@ int bus_open_with_event(sd_bus **ret, Error **reterr) {
         if (r < 0)
                 return fail(reterr, r, "the system bus is unreachable: %s", strerror(-r));
 
+        handle = xmalloc(sizeof(BusHandle));
         *handle = (BusHandle){ .first = *ret, .current = sd_bus_ref(*ret), .event = TAKE_PTR(event), .next = handles };
-        handles = TAKE_PTR(handle);
+        handles = handle;
         return 0;
 }
 

@@ -118,14 +118,13 @@ void textfile_publish(sd_bus *bus, const char *directory, const char *name, cons
 }
 
 void textfile_publish_backup_result(sd_bus *bus, const char *directory, bool success) {
-        char text[1024] = "";
-        FILE *f = fmemopen(text, sizeof(text), "w");
+        _cleanup_free_ char *text = NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
-        if (!f)
-                return;
         textfile_gauge(f, "dhetcd_last_backup_success", "Whether the last attempt at a backup succeeded.", success);
         textfile_gauge(f, "dhetcd_last_backup_attempt_timestamp_seconds", "When that attempt ended.",
                        now_real() / USEC_PER_SEC);
-        fclose(f);
+        text = memstream_finish(&stream);
         textfile_publish(bus, directory, "dhetcd-backup.prom", text);
 }

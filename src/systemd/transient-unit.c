@@ -143,21 +143,19 @@ static void add_process(Properties *p, const TransientUnit *u) {
 
 /* SELinux lets PID 1 follow only links of certain types, so root's own links are resolved here. A path with another
  * account's link stays as it is: resolving it would vouch for its target. Caller frees. */
-static char *path_for_systemd(Properties *p, const char *path, bool optional) {
+static char *path_for_systemd(const char *path, bool optional) {
         _cleanup_free_ char *real = NULL;
-        char *text;
 
         if (untrusted_path_resolve(path, &real, NULL) >= 0)
                 path = real;
 
-        text = format("%s%s", optional ? "-" : "", path);
-        return text;
+        return format("%s%s", optional ? "-" : "", path);
 }
 
 static void add_paths(Properties *p, const char *name, char *const *paths, bool all_optional) {
         STRV_FOREACH (path, paths) {
                 bool optional = **path == '-';
-                _cleanup_free_ char *text = path_for_systemd(p, *path + optional, optional || all_optional);
+                _cleanup_free_ char *text = path_for_systemd(*path + optional, optional || all_optional);
 
                 add_item(p, name, text);
         }
@@ -172,7 +170,7 @@ static void add_sandbox(Properties *p, const TransientUnit *u) {
         add_binds(p, "BindPaths", u->binds, /* flags= */ 0);
         add_binds(p, "BindReadOnlyPaths", u->read_only_binds, MS_REC);
         if (u->emptied) {
-                _cleanup_free_ char *path = path_for_systemd(p, u->emptied, /* optional= */ false);
+                _cleanup_free_ char *path = path_for_systemd(u->emptied, /* optional= */ false);
 
                 add(p, "TemporaryFileSystem", "a(ss)", 1, path, "mode=0755");
         }

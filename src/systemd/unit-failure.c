@@ -82,17 +82,13 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
 }
 
 void unit_state_heed_failure(UnitState *state) {
-        char *result;
-
         assert(state);
 
         if (!streq(state->result, "success") || state->exec_main_status == 0)
                 return;
 
-        result = xstrdup(state->exec_main_code == CLD_EXITED ? "exit-code" : "signal");
-
         free(state->result);
-        state->result = result;
+        state->result = xstrdup(state->exec_main_code == CLD_EXITED ? "exit-code" : "signal");
 }
 
 bool unit_failed_in_setup(const UnitState *state) {

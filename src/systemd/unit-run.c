@@ -38,13 +38,11 @@ int unit_job_result_check(const char *result, const char **ret_meaning) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].result, result)) {
-                        if (ret_meaning)
-                                *ret_meaning = table[i].meaning;
+                        *ret_meaning = table[i].meaning;
                         return table[i].error;
                 }
 
-        if (ret_meaning)
-                *ret_meaning = "a result that this version of dhetcd does not know";
+        *ret_meaning = "a result that this version of dhetcd does not know";
         return -EPROTO;
 }
 

@@ -52,7 +52,7 @@ int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout
 int unit_run_reload(sd_bus *bus, uint64_t timeout, Error **reterr) _must_check_;
 
 /* systemd's word for a job's end as errno: 0 for "done" alone; -EPROTO for one that is not known here. *ret_meaning
- * (may be NULL) is a static half sentence. */
+ * is a static half sentence. */
 int unit_job_result_check(const char *result, const char **ret_meaning) _must_check_;
 
 /* Returns systemd's word for the end of a job whose signal was missed, according to the unit's state; NULL if that is

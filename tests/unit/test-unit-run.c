@@ -303,7 +303,7 @@ static void test_result_strings(void **state) {
                 assert_int_equal(f->subscribed, 1);
                 teardown(&fixture);
         }
-        assert_int_equal(unit_job_result_check(NULL, NULL), -EPROTO);
+        assert_int_equal(unit_job_result_check(NULL, &(const char *){ NULL }), -EPROTO);
 }
 
 static void test_manners(void **state) {

@@ -86,7 +86,7 @@ int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, P
                   Error **reterr) {
         const char *cert_path = cert_copy + strlen(s->copies), *key_path = key_copy + strlen(s->copies);
         _cleanup_(free_secretp) char *cert = NULL, *key = NULL;
-        _cleanup_free_ char *old = NULL, *found = NULL;
+        _cleanup_free_ char *found = NULL;
         int r;
 
         r = copy_of(s, cert_path, &found, reterr);
@@ -103,11 +103,10 @@ int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, P
         if (!belong_together(cert, key))
                 return fail(reterr, -EKEYREJECTED, "%s is not the key of the certificate %s", key_path, cert_path);
 
-        old = certificates_in(cert);
         *ret = (KeyPair){
                 .cert = pool_strdup(pool, cert_path),
                 .key = pool_strdup(pool, key_path),
-                .old = pool_strdup(pool, old),
+                .old = pool_take(pool, certificates_in(cert)),
         };
         return 0;
 }

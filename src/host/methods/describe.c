@@ -90,9 +90,8 @@ static int64_t free_bytes(const char *path) {
 static void add_scripts(HostFacts *facts) {
         _cleanup_free_ char *latest = realpath(DH_LATEST, NULL);
         _cleanup_free_ Error *refused = NULL;
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
 
-        config = config_load_lenient(NULL);
         facts->scripts_write_elsewhere = config->script_write_paths;
         facts->scripts_lack_permission = !config->scripts_writable_by_others;
         facts->scripts_need_permission =

@@ -225,11 +225,9 @@ static void add_root_client(HostFacts *facts) {
 
 static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         NightFacts *nights = pool_calloc(&facts->pool, 1, sizeof(NightFacts));
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         const StoredBackup *good, *verified, *night;
         int r;
-
-        config = config_load_lenient(NULL);
 
         r = backup_store_list(BACKUP_STORE(config), all);
         if (r < 0)

@@ -217,9 +217,8 @@ static int check_or_remove(const Call *c, const BackupStore *s, bool check, Erro
         StoredBackup b;
         int r;
 
-        r = backup_store_find(s, c->job, &pool, &b);
-        if (r < 0)
-                return r == -ENOENT ? 0 : r;
+        if (backup_store_find(s, c->job, &pool, &b) < 0)
+                return 0;
         if (check)
                 return check_stored(c, &b, reterr);
 

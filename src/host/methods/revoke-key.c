@@ -34,11 +34,10 @@ static int check_connections(const Call *c, const Sshd *sshd, const char *from, 
 /* `removed` is NULL if the file had no line for the host. */
 static int check_revoked(const Call *c, const LoginKey *removed, Error **reterr) {
         const char *address = c->request.revoke_key.address;
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_(sshd_done) Sshd sshd = {};
         int r;
 
-        config = config_load_lenient(NULL);
         if (path_exists(LOGIN_IDENTITY_FILE) != 0 && !streq(login_account(config), LOGIN_ACCOUNT))
                 return fail(reterr, -EOPNOTSUPP, "dhetcdd may not change the home of %s", config->ssh_user);
 

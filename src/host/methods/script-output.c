@@ -76,11 +76,11 @@ int script_output_run(const Call *c, json_t **ret, Error **reterr) {
         if (!method)
                 return fail(reterr, -EINVAL, "unknown script '%s'", SHORT(script));
         files = method_files(c->job, c->step, method);
-        r = 0;
-        if (path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
+        if (path_exists(files.request) > 0) { /* what was never begun has no lines, and they need not be waited for */
                 r = read_script_lines(unit, end_of_call(&files), &lines, &earlier, reterr);
-        if (r < 0)
-                return r;
+                if (r < 0)
+                        return r;
+        }
 
         return make_answer(c, unit, lines, earlier, ret);
 }

@@ -25,27 +25,26 @@ static Advice *advise_on_date(const char *on) {
         return advise("To check the expression, run", "systemd-analyze calendar '%s'", on);
 }
 
-static int list_other_drop_ins(const Call *c, const char *node, const char *timer, char ***ret, Error **reterr) {
+/* Returns NULL if there are none, or if systemd does not answer. */
+static char **list_other_drop_ins(const Call *c, const char *node, const char *timer) {
         _cleanup_free_ char *own = add_timer_path(ADD_TIMERS_DIR, node);
         _cleanup_(unit_state_done) UnitState unit = {};
-        int r;
+        char **others = NULL;
 
-        r = unit_read_state(c->bus, timer, &unit, reterr);
-        if (r < 0)
-                return r;
-
+        if (unit_read_state(c->bus, timer, &unit, NULL) < 0)
+                return NULL;
         STRV_FOREACH (path, unit.drop_ins)
                 if (!streq(*path, own))
-                        strv_append(ret, *path);
-        return 0;
+                        strv_append(&others, *path);
+        return others;
 }
 
 /* `cause` is reported as it is if the timer has no drop-in except the schedule's own. */
 static int blame_drop_ins(const Call *c, const char *node, const char *timer, const Error *cause, Error **reterr) {
-        _cleanup_strv_ char **drop_ins = NULL;
+        _cleanup_strv_ char **drop_ins = list_other_drop_ins(c, node, timer);
         _cleanup_free_ char *list = NULL;
 
-        if (list_other_drop_ins(c, node, timer, &drop_ins, NULL) < 0 || !drop_ins)
+        if (!drop_ins)
                 return fail_with(reterr, -EINVAL, cause);
 
         list = strv_join(drop_ins, ", ");

@@ -66,7 +66,7 @@ static int resolve_to_first_missing(const char *path, char **ret, Error **reterr
 
 /* No root of a snapshot may lie inside another. */
 static void add_root(char ***paths, const char *real) {
-        _cleanup_strv_ char **others = NULL;
+        char **others = NULL;
 
         if (strv_covers(*paths, real))
                 return;
@@ -77,7 +77,7 @@ static void add_root(char ***paths, const char *real) {
         strv_append(&others, real);
 
         strv_free(*paths);
-        *paths = TAKE_PTR(others);
+        *paths = others;
 }
 
 static bool overlaps(const char *real, const char *other) {
