@@ -16,8 +16,7 @@ struct JournalFollow {
 JournalFollow *journal_follow_free(JournalFollow *f) {
         if (!f)
                 return NULL;
-        if (f->journal)
-                sd_journal_close(f->journal);
+        sd_journal_close(f->journal);
         free(f);
         return NULL;
 }

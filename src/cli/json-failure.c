@@ -32,9 +32,7 @@ void json_failure_begin(void) {
         if (args.json == JSON_OFF || streq(args.export, "-"))
                 return;
 
-        tee = fopencookie(NULL, "w", (cookie_io_functions_t){ .write = copy_message });
-        if (!tee)
-                return;
+        tee = check_alloc(fopencookie(NULL, "w", (cookie_io_functions_t){ .write = copy_message }));
 
         (void) setvbuf(tee, NULL, _IONBF, 0);
         real_stderr = stderr;

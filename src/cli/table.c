@@ -180,8 +180,6 @@ void table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, i
                 print_row(columns, n, cells + i, i == 0, widths, f, fd, width);
 }
 
-int table_show(const Column *columns, size_t n, const json_t *rows) {
+void table_show(const Column *columns, size_t n, const json_t *rows) {
         table_print(columns, n, rows, stdout, STDOUT_FILENO, terminal_width(STDOUT_FILENO), args.legend);
-
-        return EXIT_DONE;
 }

@@ -25,8 +25,8 @@ typedef struct Column {
 /* Prints the table; `width` 0 means unlimited. Uses colours if descriptor `fd` supports them. */
 void table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width, bool legend);
 
-/* Prints the table to standard output as the options say. Returns an exit code. */
-int table_show(const Column *columns, size_t n, const json_t *rows);
+/* Prints the table to standard output as the options say. */
+void table_show(const Column *columns, size_t n, const json_t *rows);
 
 /* Returns at most `width` columns of the text, with "…" where something was cut, without control characters. */
 char *text_cut(const char *text, size_t width);

@@ -16,8 +16,7 @@ static char **units; /* whose journals show the event */
 static void add_unit(char *taken) {
         _cleanup_free_ char *unit = taken;
 
-        if (unit)
-                strv_append_once(&units, unit);
+        strv_append_once(&units, unit);
 }
 
 void unit_error_add_nodes(char *const *nodes) {

@@ -93,9 +93,7 @@ static FILE *wrap_stream(FILE *plain, int fd) {
         if (!isatty(fd))
                 return plain;
 
-        f = fopencookie((void *) (intptr_t) fd, "w", (cookie_io_functions_t){ .write = write_wrapped });
-        if (!f)
-                return plain;
+        f = check_alloc(fopencookie((void *) (intptr_t) fd, "w", (cookie_io_functions_t){ .write = write_wrapped }));
 
         (void) fflush(plain);
         (void) setvbuf(f, NULL, _IOLBF, 0);

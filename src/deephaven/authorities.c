@@ -159,7 +159,6 @@ static int search_certificates(Candidate *c, const char *text, Error **reterr) {
 
 static int search_file(Search *s, const char *path, Error **reterr) {
         _cleanup_free_ char *text = NULL;
-        _cleanup_(BIO_free_allp) BIO *bio = NULL;
         Candidate *c = &s->items[s->n];
         size_t size;
         int r;
@@ -172,11 +171,13 @@ static int search_file(Search *s, const char *path, Error **reterr) {
                 return 0; /* a directory, too large, or unreadable: skip it */
 
         r = search_certificates(c, text, reterr);
-        bio = r < 0 ? NULL : check_alloc(BIO_new_mem_buf(text, (int) size));
-        if (bio)
+        if (r >= 0) {
+                _cleanup_(BIO_free_allp) BIO *bio = check_alloc(BIO_new_mem_buf(text, (int) size));
+
                 c->key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
+        }
         explicit_bzero(text, size);
-        return r < 0 ? r : (0);
+        return r < 0 ? r : 0;
 }
 
 static int search_directory(Search *s, const char *dir, Error **reterr) {

@@ -126,10 +126,8 @@ static void check_entry(Walk *w, const char *entry, const struct stat *st) {
                 return;
         }
         if ((st->st_mode & S_IWOTH) ||
-            ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (uid == 0 || st->st_gid != w->faults->gid))) {
+            ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (uid == 0 || st->st_gid != w->faults->gid)))
                 add_fault(w, FAULT_MODE, entry, st->st_uid);
-                return;
-        }
 }
 
 static char *mending_command(const Faults *f, Fault fault) {
@@ -481,10 +479,9 @@ char *installer_jar_command(const char *dir) {
 /* ---- the setting ---- */
 
 char *installer_configured_dir(void) {
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         char *dir, *to;
 
-        config = config_load_lenient(NULL);
         if (!config->install_directory)
                 return NULL;
 

@@ -25,17 +25,13 @@ static bool has_placeholders(const ConfigYaml *c) {
         return c->initial_cluster && cluster_entries_parse(c->initial_cluster, &entries, NULL) < 0;
 }
 
-int package_entry_read_config(const PackageEntry *e, ConfigYaml **ret) {
+ConfigYaml *package_entry_read_config(const PackageEntry *e) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-        int r;
 
-        if (!may_be_config(e))
-                return 0;
+        if (!may_be_config(e) || config_yaml_parse(e->data, e->size, &c, NULL) < 0)
+                return NULL;
+        if ((!c->initial_cluster && !c->initial_advertise_peer_urls) || has_placeholders(c))
+                return NULL;
 
-        r = config_yaml_parse(e->data, e->size, &c, NULL);
-        if (r < 0 || (!c->initial_cluster && !c->initial_advertise_peer_urls) || has_placeholders(c))
-                return 0;
-
-        *ret = TAKE_PTR(c);
-        return 1;
+        return TAKE_PTR(c);
 }

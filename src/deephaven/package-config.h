@@ -6,5 +6,5 @@
 #include "package-archive.h"
 #include "yaml/config-yaml.h"
 
-/* Returns 1 and the configuration if the entry is one, else 0. A template, whose URLs are placeholders, is none. */
-int package_entry_read_config(const PackageEntry *e, ConfigYaml **ret) _must_check_;
+/* Returns the configuration if the entry is one, else NULL. A template, whose URLs are placeholders, is none. */
+ConfigYaml *package_entry_read_config(const PackageEntry *e) _must_check_;

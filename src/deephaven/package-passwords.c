@@ -66,14 +66,10 @@ static int merge_password(PackageEntry *e, int client_fd, Error **reterr) {
         user = xstrndup(name, (size_t) (slash - name));
 
         r = read_password(client_fd, user, password, &size, reterr);
-        if (r > 0) {
-                if (size == e->size && memcmp(password, e->data, size) == 0)
-                        r = 0;
-                else {
-                        package_entry_set_data(e, password, size);
-                        r = 1;
-                }
-        }
+        if (r > 0 && size == e->size && memcmp(password, e->data, size) == 0)
+                r = 0;
+        if (r > 0)
+                package_entry_set_data(e, password, size);
         explicit_bzero(password, sizeof(password));
         return r;
 }

@@ -96,13 +96,10 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, Error **r
         info->configured = xcalloc(1, sizeof(char *));
 
         for (size_t i = 0; i < p->n; i++) {
-                _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+                _cleanup_(config_yaml_freep) ConfigYaml *c = package_entry_read_config(p->entries + i);
                 int r;
 
-                r = package_entry_read_config(p->entries + i, &c);
-                if (r < 0)
-                        return r;
-                if (r == 0)
+                if (!c)
                         continue;
 
                 r = take_config(c, info, &cluster, reterr);

@@ -52,9 +52,7 @@ static const char *difference(const Clients *c, const char *name, const PackageE
         if ((size_t) st.st_size != e->size)
                 return "differs from the file in the package";
         digest_bytes(e->data, e->size, wanted);
-        if (digest_fd(fd, e->size, found) < 0)
-                return "differs from the file in the package";
-        if (!streq(wanted, found))
+        if (digest_fd(fd, e->size, found) < 0 || !streq(wanted, found))
                 return "differs from the file in the package";
         return NULL;
 }
@@ -103,15 +101,11 @@ int unpacked_check_clients(const char *package, const char *client_dir, char ***
                 add_problem(list, client_dir, errno == ENOENT ? "does not exist" : "cannot be read");
                 return 0;
         }
-        for (size_t i = 0; i < p->n && r >= 0; i++) {
+        for (size_t i = 0; i < p->n; i++)
                 check_client(&c, p->entries + i);
-                r = 0;
-        }
-        if (r >= 0 && c.packed > 0 && c.unpacked == 0) {
+        if (c.packed > 0 && c.unpacked == 0)
                 add_problem(list, client_dir, "contains none of the package's clients");
-                r = 0;
-        }
-        return r;
+        return 0;
 }
 
 /* ---- what etcd reads ---- */

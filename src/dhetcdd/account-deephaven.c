@@ -117,9 +117,8 @@ static void add_needed_restarts(JobView *view) {
         const DeephavenNote *note = view->notes.deephaven ?: &(DeephavenNote){};
         _cleanup_free_ char *list = process_notes_to_string(note->needs_restart, note->n_needs_restart);
 
-        if (!list)
-                return;
-        job_view_add_line(view, "Needs restart", "%s", list);
+        if (list)
+                job_view_add_line(view, "Needs restart", "%s", list);
 }
 
 static void add_service(JobView *view, const char *label, const ProcessNote *process) {
@@ -231,27 +230,19 @@ static void add_running(JobView *view) {
                 work = "rollback";
         if (warning || note->n_needs_restart > 0)
                 return;
-        if (note->recovered > 0) {
+        if (note->recovered > 0)
                 job_view_add_line(view, "Deephaven", "running%s (%u process%s)", scope, note->recovered + note->running,
                                   note->recovered + note->running == 1 ? "" : "es");
-                return;
-        }
-        if (streq(note->state, DEEPHAVEN_UNKNOWN)) {
+        else if (streq(note->state, DEEPHAVEN_UNKNOWN))
                 job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
-                return;
-        }
-        if (note->running == 0) {
+        else if (note->running == 0)
                 job_view_add_line(view, "Deephaven", "monit listed none of its processes as running before the %s",
                                   work);
-                return;
-        }
-        if (note->running == 1) {
+        else if (note->running == 1)
                 job_view_add_line(view, "Deephaven", "the 1 process that ran before the %s is running", work);
-                return;
-        }
-
-        job_view_add_line(view, "Deephaven", "all %u processes that ran before the %s are running%s", note->running,
-                          work, scope);
+        else
+                job_view_add_line(view, "Deephaven", "all %u processes that ran before the %s are running%s",
+                                  note->running, work, scope);
 }
 
 const char *account_period(const JobView *view) {
@@ -279,21 +270,16 @@ static void add_downtime(JobView *view) {
 
         if (note->downtime.from_usec == 0)
                 return;
-        if (note->downtime.until_usec == note->downtime.from_usec) {
+        if (note->downtime.until_usec == note->downtime.from_usec)
                 job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
                                   account_period(view));
-                return;
-        }
-        if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0) {
+        else if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0)
                 add_downtime_until(view, note->downtime.resumed_usec, ", apart from the services listed above");
-                return;
-        }
-        if (note->downtime.resumed_usec > 0) {
+        else if (note->downtime.resumed_usec > 0)
                 add_downtime_until(view, note->downtime.resumed_usec, ", apart from services that returned later");
-                return;
-        }
-
-        add_downtime_until(view, note->downtime.until_usec, note->n_unasked > 0 ? ", on the nodes that answer" : "");
+        else
+                add_downtime_until(view, note->downtime.until_usec,
+                                   note->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
 static void add_upgrade(JobView *view) {
@@ -310,9 +296,8 @@ static void add_started(JobView *view) {
         _cleanup_free_ char *list =
                 process_notes_to_string(view->notes.deephaven->started, view->notes.deephaven->n_started);
 
-        if (!list)
-                return;
-        job_view_add_line(view, "Started again", "%s", list);
+        if (list)
+                job_view_add_line(view, "Started again", "%s", list);
 }
 
 /* Where no host has dh_monit, or an installer has run, the line on Deephaven has said so. */

@@ -24,16 +24,13 @@ static const char *describe_downtime(const EstimateNote *e) {
 static void add_restarts(JobView *view, const EstimateNote *e) {
         const char *plural = e->restarts == 1 ? "" : "s";
 
-        if (e->restarts == 0) {
+        if (e->restarts == 0)
                 job_view_add_line(view, "etcd", "no restart and no outage");
-                return;
-        }
-        if (e->pause_usec == 0) {
+        else if (e->pause_usec == 0)
                 job_view_add_line(view, "etcd", "%u restart%s, one member at a time; no outage", e->restarts, plural);
-                return;
-        }
-        job_view_add_line(view, "etcd", "%u restart%s; writes pause for up to %" PRIu64 " s", e->restarts, plural,
-                          e->pause_usec / USEC_PER_SEC);
+        else
+                job_view_add_line(view, "etcd", "%u restart%s; writes pause for up to %" PRIu64 " s", e->restarts,
+                                  plural, e->pause_usec / USEC_PER_SEC);
 }
 
 void account_add_rehearsal(JobView *view) {

@@ -11,10 +11,9 @@ static int keep_tasks(JobView *view, Tasks *tasks, const Hint **ret, size_t *ret
         Hint *items = pool_calloc(&view->pool, tasks->n, sizeof(Hint));
 
         for (size_t i = 0; i < tasks->n; i++) {
-                _cleanup_json_ json_t *json = record_write(task_type(), tasks->items + i);
+                json_t *json = pool_take_json(&view->pool, record_write(task_type(), tasks->items + i));
 
-                if (!json || !pool_take_json(&view->pool, json_incref(json)) ||
-                    record_read(task_type(), json, &view->pool, items + i, NULL) < 0)
+                if (!json || record_read(task_type(), json, &view->pool, items + i, NULL) < 0)
                         return -EILSEQ;
         }
 

@@ -105,11 +105,10 @@ static void add_failed_step(JobView *view) {
                 return;
 
         view->failed_step = step->step;
-        if (host) {
+        if (host)
                 job_view_add_line(view, "Failed step", "%s, on %s", step->step, host);
-                return;
-        }
-        job_view_add_line(view, "Failed step", "%s", step->step);
+        else
+                job_view_add_line(view, "Failed step", "%s", step->step);
 }
 
 static void add_quotation(JobView *view, const Quotation *q) {
@@ -157,11 +156,10 @@ static void add_pauses(JobView *view) {
 }
 
 static void add_task(JobView *view, const char *label, const Hint *task) {
-        if (task->command) {
+        if (task->command)
                 job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
-                return;
-        }
-        job_view_add_line(view, label, "%s", task->text ?: "?");
+        else
+                job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
 static void add_causes(JobView *view) {

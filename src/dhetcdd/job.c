@@ -405,21 +405,17 @@ char *job_dir(const Job *j, const char *jobs_dir) {
 }
 
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, Error **ret_reason, Error **reterr) {
-        _cleanup_free_ char *dir = job_dir(j, jobs_dir);
-        _cleanup_free_ Error *reason = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         const Error *why, *advice;
         int r;
 
-        r = txn_log_read(dir, &records, NULL, reterr);
+        r = job_read_log(j, jobs_dir, &records, reterr);
         if (r < 0)
                 return r;
         why = txn_reason_of(records);
         advice = txn_advice_of(records);
-        if (ret_reason && why)
-                reason = advice ? error_new("%s. %s", why, advice) : error_copy(why);
         if (ret_reason)
-                *ret_reason = TAKE_PTR(reason);
+                *ret_reason = why && advice ? error_new("%s. %s", why, advice) : error_copy(why);
         *ret = txn_state_of(records);
         return 0;
 }

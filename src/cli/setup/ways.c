@@ -188,8 +188,8 @@ static int check_direct(const Site *site, const SiteHost *h, Error **reterr) {
 
 /* ---- the keys ---- */
 
-/* Returns 1 if sshd reads the file in the account's home, the only one that a job may edit to revoke a key. */
-static int reads_usual_file(const char *account, const Way *way) {
+/* Returns whether sshd reads the file in the account's home, the only one that a job may edit to revoke a key. */
+static bool reads_usual_file(const char *account, const Way *way) {
         const struct passwd user = { .pw_name = (char *) account, .pw_dir = way->home };
         _cleanup_free_ char *usual = format("%s/" SSHD_USUAL_KEYS, way->home);
         _cleanup_strv_ char **files = NULL;
@@ -198,8 +198,8 @@ static int reads_usual_file(const char *account, const Way *way) {
 
         STRV_FOREACH (pattern, files)
                 if (fnmatch(*pattern, usual, FNM_PATHNAME) == 0)
-                        return 1;
-        return 0;
+                        return true;
+        return false;
 }
 
 static void print_match_block(const char *account, const Sshd *sshd, bool reads) {
@@ -219,14 +219,12 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
         const char *account = site->common.account;
         _cleanup_free_ char *cause = NULL, *why = NULL;
         const Sshd *sshd = &way->sshd;
-        int reads;
+        bool reads;
 
         if (!sshd->key_files || !way->home) /* the later steps report these */
                 return EXIT_DONE;
 
         reads = reads_usual_file(account, way);
-        if (reads < 0)
-                return client_fail(reads);
         if (reads && !sshd->refuses_keys && !sshd->needs_more)
                 return EXIT_DONE;
 

@@ -114,14 +114,12 @@ static int check_and_write(Backup *b, Error **reterr) {
 }
 
 static int export_job(const char *job, Error **reterr) {
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup stored;
         Waiting *waiting;
         int r;
-
-        config = config_load_lenient(NULL);
 
         r = backup_store_find(BACKUP_STORE(config), job, &pool, &stored);
         if (r < 0)

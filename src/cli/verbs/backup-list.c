@@ -122,7 +122,6 @@ static int compare_backup_rows(const void *first, const void *second) {
 
 static int show_backup_rows(BackupRows *rows) {
         _cleanup_json_ json_t *list = json_array();
-        int k;
 
         qsort(rows->items, rows->n_items, sizeof(BackupRow), compare_backup_rows);
         FOREACH_ITEM (row, rows, items)
@@ -133,13 +132,13 @@ static int show_backup_rows(BackupRows *rows) {
         if (args.json != JSON_OFF)
                 return print_json(list);
 
-        k = table_show(columns, ELEMENTSOF(columns), list);
+        table_show(columns, ELEMENTSOF(columns), list);
         if (args.legend && rows->n_items == 0)
                 puts("\nNo backup was found; create one: dhetcd backup");
         else if (args.legend)
                 puts("\nTo restore one: dhetcd restore JOB. To keep one outside the cluster: dhetcd backup "
                      "--export=FILE");
-        return k;
+        return EXIT_DONE;
 }
 
 int backup_catalog(sd_bus *bus, Catalog *ret, Error **reterr) {

@@ -125,7 +125,6 @@ bool cluster_is_healthy(const ClusterStatus *cluster) {
 
 int cluster_print(const ClusterStatus *cluster) {
         _cleanup_json_ json_t *rows = json_array();
-        int k;
 
         FOREACH_ITEM (member, cluster, members) {
                 MemberStatus row = *member;
@@ -136,13 +135,13 @@ int cluster_print(const ClusterStatus *cluster) {
                         return client_fail(-EILSEQ);
         }
 
-        k = table_show(columns, ELEMENTSOF(columns), rows);
+        table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
         print_causes(cluster);
         print_list_source(cluster);
         print_first_expiry(cluster);
         print_cluster_summary(cluster);
-        return k;
+        return EXIT_DONE;
 }
 
 int verb_cluster(int argc, char **argv) {

@@ -112,14 +112,13 @@ static void print_findings_summary(const DoctorAnswer *answer) {
 static int print_findings(const DoctorAnswer *answer) {
         bool any = answer->n_findings > 0;
         _cleanup_json_ json_t *rows = json_array();
-        int k = EXIT_DONE;
 
         FOREACH_ITEM (f, answer, findings)
                 if (find_in_row(answer, f, answer->findings) == f &&
                     json_array_append_new(rows, finding_record_write(f)) < 0)
                         return client_fail(-EILSEQ);
         if (any)
-                k = table_show(columns, ELEMENTSOF(columns), rows);
+                table_show(columns, ELEMENTSOF(columns), rows);
 
         FOREACH_ITEM (f, answer, findings)
                 if (find_in_row(answer, f, answer->findings) == f)
@@ -127,7 +126,7 @@ static int print_findings(const DoctorAnswer *answer) {
         if (any)
                 putchar('\n');
         print_findings_summary(answer);
-        return k;
+        return EXIT_DONE;
 }
 
 static void print_backup_age(const NewestBackup *backup) {

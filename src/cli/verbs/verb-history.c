@@ -87,9 +87,9 @@ int verb_history(int argc, char **argv) {
                         return client_fail(-EILSEQ);
 
         if (width > 0 && width < NARROW_WIDTH)
-                k = table_show(narrow_columns, ELEMENTSOF(narrow_columns), rows);
+                table_show(narrow_columns, ELEMENTSOF(narrow_columns), rows);
         else
-                k = table_show(columns, ELEMENTSOF(columns), rows);
+                table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)
                 printf("\n%zu change%s.%s\n", changes.n_items, changes.n_items == 1 ? "" : "s",
                        changes.n_items > 0 ? " For details, on the job's host: dhetcd show JOB" : "");
@@ -99,5 +99,5 @@ int verb_history(int argc, char **argv) {
                         puts("\"" OUTCOME_ADDED "\": the nodes joined; the installer's result is not recorded here.");
                         break;
                 }
-        return k;
+        return EXIT_DONE;
 }

@@ -42,16 +42,15 @@ static json_t *job_to_row(const JobEntry *job) {
 static int print_jobs(const JobList *jobs) {
         _cleanup_json_ json_t *rows = json_array();
         size_t n = jobs->n_items;
-        int k;
 
         FOREACH_ITEM (job, jobs, items)
                 if (json_array_append_new(rows, job_to_row(job)) < 0)
                         return client_fail(-EILSEQ);
 
-        k = table_show(columns, ELEMENTSOF(columns), rows);
+        table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)
                 printf("\n%zu job%s.%s\n", n, n == 1 ? "" : "s", n > 0 ? " For details: dhetcd show JOB" : "");
-        return k;
+        return EXIT_DONE;
 }
 
 int verb_list(int argc, char **argv) {

@@ -127,15 +127,14 @@ static void print_totals(const Forecast *forecast) {
 static int print_planned_steps(const PlanAnswer *v) {
         const Forecast *forecast = v->forecast;
         _cleanup_json_ json_t *rows = json_array();
-        int k;
 
         FOREACH_ITEM (s, forecast, steps)
                 if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
                         return client_fail(-EILSEQ);
-        k = table_show(columns, ELEMENTSOF(columns), rows);
+        table_show(columns, ELEMENTSOF(columns), rows);
         print_reasons(forecast);
         print_totals(forecast);
-        return k;
+        return EXIT_DONE;
 }
 
 void print_pending_changes(const CnfChange *changes, size_t n) {

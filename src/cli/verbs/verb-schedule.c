@@ -384,7 +384,6 @@ int schedules_print(const ScheduleList *schedules) {
                 { "NODES", "nodes" },
         };
         _cleanup_json_ json_t *rows = record_write_array(schedule_list_type(), schedules);
-        int k;
 
         if (!rows)
                 return client_fail(-EILSEQ);
@@ -396,9 +395,7 @@ int schedules_print(const ScheduleList *schedules) {
                         fputc('\n', stderr);
                 }
         use_time_of_host();
-        k = table_show(columns, ELEMENTSOF(columns), rows);
-        if (k != EXIT_DONE)
-                return k;
+        table_show(columns, ELEMENTSOF(columns), rows);
 
         FOREACH_ITEM (entry, schedules, items)
                 print_remarks(entry);

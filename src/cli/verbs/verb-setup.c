@@ -419,21 +419,18 @@ static int check_complete(Site *site) {
 }
 
 static int examine_hosts(Site *site) {
-        int packages = check_packages(site), ways = ways_find(site), r;
+        int packages = check_packages(site), ways = ways_find(site);
 
         if (packages != EXIT_DONE || ways != EXIT_DONE)
                 return stop(PASS_PLAN);
 
         site_share_settings(site);
-        r = 0;
-        if (r < 0)
-                return client_fail(r);
 
         return identify_hosts(site, PASS_PLAN);
 }
 
 /* Names only the hosts whose logins were tested. */
-static int report_complete(Site *site, bool changes) {
+static void report_complete(Site *site, bool changes) {
         const char *result = changes ? "Setup is complete" : "The hosts are already set up";
         _cleanup_strv_ char **tested = NULL;
         _cleanup_free_ char *hosts = NULL;
@@ -448,7 +445,6 @@ static int report_complete(Site *site, bool changes) {
                 fprintf(stderr, "%s. %s can log in to each other.\n", result, hosts);
         else
                 fprintf(stderr, "%s. No login was tested, because no other host took part.\n", result);
-        return EXIT_DONE;
 }
 
 static int set_up(Site *site) {
@@ -471,9 +467,8 @@ static int set_up(Site *site) {
         if (k != EXIT_DONE)
                 return k;
 
-        k = args.quiet ? EXIT_DONE : report_complete(site, changes);
-        if (k != EXIT_DONE)
-                return k;
+        if (!args.quiet)
+                report_complete(site, changes);
 
         terminal_on_interrupt(INTERRUPTED "The setup is complete.\n");
         return verdict_print(site);

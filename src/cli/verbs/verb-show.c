@@ -64,7 +64,7 @@ static void print_job_steps(const JobView *job) {
         FOREACH_ITEM (step, job, steps)
                 (void) json_array_append_new(rows, step_to_row(job, step));
         putchar('\n');
-        (void) table_show(columns, ELEMENTSOF(columns), rows);
+        table_show(columns, ELEMENTSOF(columns), rows);
         if (backup && backup->sha256)
                 printf("\nBackup of etcd's data: %s, revision %" PRId64 ", SHA-256 %s\n", backup->path ?: "?",
                        backup->revision, backup->sha256);

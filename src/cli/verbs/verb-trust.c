@@ -81,7 +81,7 @@ static int find_out(Trust *t) {
         }
         if (r >= 0)
                 r = scan(t);
-        if (r == -ENOENT || (r < 0 && r != -ETIMEDOUT)) {
+        if (r < 0 && r != -ETIMEDOUT) {
                 fprintf(stderr, "dhetcd: ssh-keyscan could not be run: %s\n", strerror(-r));
                 return EXIT_FAILED;
         }
@@ -396,7 +396,8 @@ static int list_trust(const Config *config) {
         json_array_foreach (array, i, v)
                 if (*json_get_string(v, "host") == '|')
                         (void) json_object_set_new(v, "host", json_string("(hashed)"));
-        return table_show(columns, ELEMENTSOF(columns), array);
+        table_show(columns, ELEMENTSOF(columns), array);
+        return EXIT_DONE;
 }
 
 static int usage(const char *text) {

@@ -12,7 +12,7 @@
 
 /* Sets *ret to the entries as https://HOST:PORT, in their order; NULL if there is none. Returns the number of entries
  * that are no such endpoint, and are left out. */
-int endpoints_split(const char *text, char ***ret) _must_check_;
+int endpoints_split(const char *text, char ***ret);
 
 /* Returns the text between the first two entries if that is a plain separator, else NULL. Caller frees. */
 char *endpoints_separator(const char *text);

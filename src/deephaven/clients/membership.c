@@ -137,11 +137,8 @@ static bool lists_node(const Membership *m, char *const *urls, const Node *node)
 
 int membership_is_listed(const Membership *m, const char *endpoints) {
         _cleanup_strv_ char **urls = NULL;
-        int r;
 
-        r = endpoints_split(endpoints, &urls);
-        if (r < 0)
-                return r;
+        (void) endpoints_split(endpoints, &urls);
         for (size_t i = 0; i < m->n_nodes; i++)
                 if (!m->nodes[i].joins && lists_node(m, urls, m->nodes + i))
                         return 1;

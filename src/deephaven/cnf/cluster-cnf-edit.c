@@ -159,12 +159,11 @@ static const CnfNode *first_unresolved(const CnfNodes *nodes) {
         return NULL;
 }
 
-/* Returns 1 if the name resolves to the address. */
-static int resolves_to(const CnfResolver *resolver, const char *name, const char *address) {
+static bool resolves_to(const CnfResolver *resolver, const char *name, const char *address) {
         _cleanup_strv_ char **addresses = NULL;
 
         if (!resolver)
-                return 0;
+                return false;
         (void) resolver->addresses_of(name, &addresses);
         return strv_contains(addresses, address);
 }
@@ -194,13 +193,10 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
                         char **ret, Error **reterr) {
         const CnfNode *unknown = first_unresolved(nodes);
         _cleanup_free_ char *name = NULL;
-        int r;
 
-        r = resolver ? resolver->name_of(address, &name) : -ENOENT;
-        r = name && cnf_host_is_valid(name) ? resolves_to(resolver, name, address) : 0;
-        if (r < 0)
-                return r;
-        if (r > 0) {
+        if (resolver)
+                (void) resolver->name_of(address, &name);
+        if (name && cnf_host_is_valid(name) && resolves_to(resolver, name, address)) {
                 if (cluster_cnf_domain(c) && !strip_domain(c, name))
                         name[strcspn(name, ".")] = '\0';
                 *ret = TAKE_PTR(name);
@@ -272,19 +268,15 @@ static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const 
         return set_value(c, number, key, host, reterr);
 }
 
-/* Returns 1 if the installer would not find the address by the node's name. */
-static int needs_route(const ClusterCnf *c, const NewHost *h, const CnfResolver *resolver) {
+/* Returns whether the installer would not find the address by the node's name. */
+static bool needs_route(const ClusterCnf *c, const NewHost *h, const CnfResolver *resolver) {
         const char *domain = cluster_cnf_domain(c);
         _cleanup_free_ char *qualified = NULL;
-        int r;
 
         if (streq(h->name, h->address))
-                return 0;
+                return false;
         qualified = domain ? format("%s.%s", h->name, domain) : xstrdup(h->name);
-        r = resolves_to(resolver, qualified, h->address);
-        if (r < 0)
-                return r;
-        return r == 0;
+        return !resolves_to(resolver, qualified, h->address);
 }
 
 static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const CnfAddition *a, Error **reterr) {
@@ -302,9 +294,8 @@ static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const Cn
                 return 0;
 
         /* Where the installer needs a route to the first node, it will need one to this node. */
-        r = cluster_cnf_value(*c, 1, "INSTALLER_ROUTE") ? 1 : needs_route(*c, h, a->resolver);
-        if (r <= 0)
-                return r;
+        if (!cluster_cnf_value(*c, 1, "INSTALLER_ROUTE") && !needs_route(*c, h, a->resolver))
+                return 0;
         return set_value(c, number, "INSTALLER_ROUTE", h->address, reterr);
 }
 

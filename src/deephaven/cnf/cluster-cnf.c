@@ -238,13 +238,12 @@ static void parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
 
         key_size = strspn(text, letters);
         if (key_size == 0 || text[key_size] != '=' || (*text >= '0' && *text <= '9')) {
-                if (strstr(text, NODE_PREFIX)) {
+                if (strstr(text, NODE_PREFIX))
                         find(c, true, number,
                              "a node's key must be written as KEY=value, with nothing before the key and no "
                              "space around \"=\"; a comment begins with \"#\"");
-                        return;
-                }
-                find(c, false, number, "it is neither a comment nor KEY=value, and is kept unchanged");
+                else
+                        find(c, false, number, "it is neither a comment nor KEY=value, and is kept unchanged");
                 return;
         }
         if (strncasecmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) == 0 &&
@@ -434,11 +433,9 @@ static void check_entry(ClusterCnf *c, size_t i) {
                 find(c, true, e->line, "%s must be true or false, not '%s'", e->key, SHORT(e->value));
                 return;
         }
-        if (memchr(after, '#', (size_t) (c->text + e->next_line - after))) {
+        if (memchr(after, '#', (size_t) (c->text + e->next_line - after)))
                 find(c, false, e->line,
                      "the installer's jar may read the comment as part of %s; put the comment on its own line", e->key);
-                return;
-        }
 }
 
 static void check_nodes(ClusterCnf *c) {

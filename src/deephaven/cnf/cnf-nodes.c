@@ -56,11 +56,9 @@ static int append_own_addresses(char ***list) {
         r = address_list(&own);
         if (r < 0)
                 return r;
-        STRV_FOREACH (address, own) {
-                if (address_check(*address) < 0)
-                        continue;
-                append_once(list, *address);
-        }
+        STRV_FOREACH (address, own)
+                if (address_check(*address) >= 0)
+                        append_once(list, *address);
         return 0;
 }
 
@@ -85,10 +83,8 @@ static int look_up_addresses(const char *name, char ***ret) {
                 /* Debian's /etc/hosts has 127.0.1.1 for the host's own name. */
                 if (strncmp(address, "127.", 4) == 0 || streq(address, "::1"))
                         r = append_own_addresses(&addresses);
-                else if (address_check(address) >= 0) {
+                else if (address_check(address) >= 0)
                         append_once(&addresses, address);
-                        r = 0;
-                }
                 if (r < 0)
                         return r;
         }

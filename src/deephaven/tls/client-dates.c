@@ -31,16 +31,13 @@ static char *read_certificates(const char *dir, const char *folder, const char *
 
 static void add_dates(HostFacts *facts, char *path, const Certificates *chain) {
         uint64_t from, until;
-        const char *file;
 
         if (facts->n_client_certificates == FILES_MAX || chain_validity(chain, &from, &until) < 0)
                 return;
 
         text_make_printable(path);
-        file = pool_strdup(&facts->pool, path);
-        if (file)
-                facts->client_certificates[facts->n_client_certificates++] =
-                        (CertificateFacts){ file, (int64_t) from, (int64_t) until };
+        facts->client_certificates[facts->n_client_certificates++] =
+                (CertificateFacts){ pool_strdup(&facts->pool, path), (int64_t) from, (int64_t) until };
 }
 
 /* A file may have a CA twice, with an old and a new date. */

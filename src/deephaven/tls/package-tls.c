@@ -180,13 +180,10 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
         ret->nodes = xcalloc(NODES_MAX, sizeof(PackageNode));
 
         for (size_t i = 0; i < p->n; i++) {
-                _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
                 const PackageEntry *e = p->entries + i;
+                _cleanup_(config_yaml_freep) ConfigYaml *config = package_entry_read_config(e);
 
-                r = package_entry_read_config(e, &config);
-                if (r < 0)
-                        return r;
-                if (r > 0) {
+                if (config) {
                         r = read_node(p, i, config, ret, &missing, reterr);
                         if (r < 0)
                                 return r;

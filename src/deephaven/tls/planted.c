@@ -27,14 +27,13 @@ enum {
 
 static int key_digest(EVP_PKEY *key, char ret[static DIGEST_HEX_SIZE]) {
         unsigned char *der = NULL;
-        int size = key ? i2d_PUBKEY(key, &der) : 0, r;
+        int size = key ? i2d_PUBKEY(key, &der) : 0;
 
         if (size <= 0)
                 return -EBADMSG;
         digest_bytes(der, (size_t) size, ret);
-        r = 0;
         OPENSSL_free(der);
-        return r;
+        return 0;
 }
 
 static void record_key(json_t *scan, EVP_PKEY *key, json_int_t where) {
@@ -120,8 +119,6 @@ int planted_scan(const char *top, const char *client_dir, json_t **ret) {
                         scan_file(scan, e->fts_path, where);
                 else if (e->fts_statp->st_uid != 0)
                         scan_link(scan, e->fts_path, where);
-                else
-                        continue;
         }
 
         *ret = TAKE_PTR(scan);

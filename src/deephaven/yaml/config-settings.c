@@ -264,9 +264,8 @@ static json_t *find_changes(json_t *config, json_t *settings) {
                         json_object_set(changes, key, value);
 
         for (const char *const *section = sections; *section; section++) {
-                _cleanup_json_ json_t *merged = NULL;
+                _cleanup_json_ json_t *merged = merge_section(config, *section, settings);
 
-                merged = merge_section(config, *section, settings);
                 json_object_set(changes, *section, json_object_size(merged) > 0 ? merged : json_null());
         }
         return TAKE_PTR(changes);
@@ -344,8 +343,6 @@ int config_all_files(const char *text, size_t size, json_t **ret) {
                 return r;
 
         flat = json_copy(d->value);
-        if (!flat)
-                return -EBADMSG;
 
         for (const char *const *section = sections; *section; section++)
                 json_object_foreach (json_object_get(d->value, *section), key, value) {

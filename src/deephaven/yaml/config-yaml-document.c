@@ -123,9 +123,8 @@ static char quote_of(const yaml_event_t *event) {
 static void note_ignored(Builder *b, char *owned_text) {
         _cleanup_free_ char *text = owned_text;
 
-        if (strv_length(b->document->ignored) >= IGNORED_MAX)
-                return;
-        strv_append(&b->document->ignored, text);
+        if (strv_length(b->document->ignored) < IGNORED_MAX)
+                strv_append(&b->document->ignored, text);
 }
 
 /* ---- values ---- */
@@ -169,10 +168,8 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) 
 }
 
 static void add_anchor(Builder *b, const char *name, json_t *value, size_t n_values, size_t entry) {
-        char *copy = xstrdup(name);
-
         b->anchors = xreallocarray(b->anchors, b->n_anchors + 1, sizeof(Anchor));
-        b->anchors[b->n_anchors++] = (Anchor){ copy, json_incref(value), n_values, entry };
+        b->anchors[b->n_anchors++] = (Anchor){ xstrdup(name), json_incref(value), n_values, entry };
 }
 
 /* The value that an alias stands for, as a new reference. */
@@ -226,11 +223,10 @@ static void fold_member(json_t *folded, const char *key, json_t *value) {
         present = json_object_get(folded, lower);
         if (present && json_is_null(inner))
                 return;
-        if (json_is_object(present) && json_is_object(inner)) {
+        if (json_is_object(present) && json_is_object(inner))
                 json_object_update(present, inner);
-                return;
-        }
-        json_object_set(folded, lower, inner);
+        else
+                json_object_set(folded, lower, inner);
 }
 
 static int compare_keys(const void *a, const void *b) {
@@ -391,11 +387,11 @@ static int take_scalar(Builder *b, const yaml_event_t *event, Error **reterr) {
         b->document->open_block = quote_of(event) == '|' && b->size > 0 && !strchr("\r\n", b->text[b->size - 1]);
 
         r = event->type == YAML_ALIAS_EVENT ? read_alias(b, event, &value, reterr) : read_scalar(event, &value, reterr);
-        if (r >= 0 && anchor) {
+        if (r < 0)
+                return r;
+        if (anchor)
                 add_anchor(b, anchor, value, 1, entry ? b->document->n - 1 : SIZE_MAX);
-                r = 0;
-        }
-        return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
+        return put_value(b, value, &event->start_mark, reterr);
 }
 
 static int open_level(Builder *b, const yaml_event_t *event, Error **reterr) {

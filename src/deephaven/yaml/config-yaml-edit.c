@@ -161,15 +161,13 @@ static char *block_text(const Text *t, const YamlDocument *d, const json_t *valu
 
         if (json_object_size(value) == 0) {
                 text = json_text(value, /* flow= */ false);
-                return text ? format(" %s", text) : NULL;
+                return format(" %s", text);
         }
         json_object_foreach ((json_t *) value, key, member) {
                 _cleanup_json_ json_t *key_string = json_string(key);
                 _cleanup_free_ char *before = TAKE_PTR(text), *name = json_text(key_string, /* flow= */ true),
                                     *written = json_text(member, /* flow= */ false);
 
-                if (!name || !written)
-                        return NULL;
                 text = format("%s%s%.*s  %s: %s", before ?: "", usual_break(t), (int) strspn(indent, " "), indent, name,
                               written);
         }
@@ -196,8 +194,8 @@ static int move_anchor(Text *t, const YamlEntry *e) {
         if (!e->anchor)
                 return 0;
         value = json_dumps(e->anchored, JSON_ENCODE_ANY);
-        text = value ? format("&%s %s", e->anchor, value) : NULL;
-        return text ? splice(t, e->alias_start, e->alias_end, text) : -EINVAL;
+        text = format("&%s %s", e->anchor, value);
+        return splice(t, e->alias_start, e->alias_end, text);
 }
 
 /* A block scalar's lines go; its first one, with "|" or ">", may end in a comment, which stays. */
@@ -286,10 +284,7 @@ static int add_member(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         size_t at = last ? skip_blank(t, last->end) : d->start;
         bool comma = last && t->data[at] == ',';
 
-        if (value)
-                text = format("%s%s: %s%s", comma ? " " : last ? ", " : "", key, value, comma ? "," : "");
-        if (!text)
-                return -EINVAL;
+        text = format("%s%s: %s%s", comma ? " " : last ? ", " : "", key, value, comma ? "," : "");
         at = comma ? at + 1 : last ? last->end : at;
         return splice(t, at, at, text);
 }
@@ -301,20 +296,16 @@ static int add_line(Text *t, const YamlDocument *d, const ConfigEdit *edit, cons
         const char *newline = usual_break(t), *indent = t->data + first;
         bool ended = line_start(t, at, NULL) == at;
 
-        if (value)
-                text = format("%s%.*s%s:%s%s%s", ended ? "" : newline, (int) strspn(indent, " "), indent, edit->key,
-                              edit->json ? "" : " ", value, ended ? newline : "");
-        return text ? splice(t, at, at, text) : -EINVAL;
+        text = format("%s%.*s%s:%s%s%s", ended ? "" : newline, (int) strspn(indent, " "), indent, edit->key,
+                      edit->json ? "" : " ", value, ended ? newline : "");
+        return splice(t, at, at, text);
 }
 
 /* Everything from the key's colon on is written anew, where the old or the new value is a list or a mapping. */
 static int replace_whole(Text *t, const YamlDocument *d, const YamlEntry *e, const json_t *wanted) {
         _cleanup_free_ char *value = d->flow ? json_text(wanted, /* flow= */ true) : block_text(t, d, wanted);
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ char *text = format(":%s%s", d->flow ? " " : "", value);
 
-        if (!value)
-                return -EINVAL;
-        text = format(":%s%s", d->flow ? " " : "", value);
         return splice(t, e->key_end, e->end, text);
 }
 
@@ -356,7 +347,7 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         if (!e)
                 return d->flow ? add_member(t, d, edit, wanted) : add_line(t, d, edit, wanted);
         value = value_text(edit, wanted, e->quote, d->flow);
-        return value ? replace_value(t, d, e, value) : -EINVAL;
+        return replace_value(t, d, e, value);
 }
 
 /* The new text must mean the same as the old one but for this key. */
@@ -365,9 +356,9 @@ static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *e
         _cleanup_json_ json_t *expected = json_copy(before->value);
         int r;
 
-        if (!expected || (wanted && json_object_set(expected, edit->key, wanted) < 0))
-                return -EINVAL;
-        if (!wanted)
+        if (wanted)
+                (void) json_object_set(expected, edit->key, wanted);
+        else
                 (void) json_object_del(expected, edit->key);
 
         r = yaml_document_parse(t->data, t->size, &after, NULL);

@@ -23,12 +23,10 @@ int host_do_store_copy(HostOperation *op) {
 }
 
 int host_do_fetch_copy(HostOperation *op) {
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ char *path = NULL;
         StoredBackup b;
-
-        config = config_load_lenient(NULL);
 
         if (backup_store_find(BACKUP_STORE(config), op->job, &pool, &b) < 0)
                 return host_operation_refuse(op, "the backup was not found");

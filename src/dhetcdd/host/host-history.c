@@ -54,12 +54,12 @@ static int list(const char *records, Entries *e, Error **reterr) {
         if (fd < 0 && errno == ENOENT)
                 return 0;
         r = fd < 0 ? -errno : list_directory(fd, SIZE_MAX, &names);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be listed: %s", records, strerror(-r));
         STRV_FOREACH (name, names)
-                if (r >= 0 && job_id_is_valid(*name)) {
+                if (job_id_is_valid(*name))
                         add_history_entry(e, records, *name);
-                        r = 0;
-                }
-        return r < 0 ? fail(reterr, r, "%s cannot be listed: %s", records, strerror(-r)) : 0;
+        return 0;
 }
 
 /* ---- what is old ---- */

@@ -55,10 +55,8 @@ static void cancel_others(const HostOperation *undo) {
 
 /* Nothing is changed for a job any more once its Undo was begun, until the host is unlocked. */
 static int check_undo(HostOperation *op) {
-        _cleanup_(method_files_done) MethodFiles files = {};
+        _cleanup_(method_files_done) MethodFiles files = method_files(op->job, "undo", "Undo");
         int r;
-
-        files = method_files(op->job, "undo", "Undo");
 
         r = path_exists(files.request);
         for (HostOperation *i = op->host->operations; i; i = i->next)

@@ -61,7 +61,7 @@ static void end_displaced(JobStore *s, const Job *j, TxnState log) {
                 return;
 
         text = j->kind->stuck_job_text(j->id);
-        job_end(s, stuck, JOB_RESCUED, PLAIN(text ?: job_state_to_string(JOB_RESCUED)));
+        job_end(s, stuck, JOB_RESCUED, PLAIN(text));
 }
 
 static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reason) {

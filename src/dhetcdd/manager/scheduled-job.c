@@ -30,12 +30,11 @@ static Requester requester_of(const Schedule *schedule, const Job *j, const char
 
 /* Without a date, the window begins now. */
 static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Error **reterr) {
-        _cleanup_(job_options_done) JobOptions options = {};
+        _cleanup_(job_options_done) JobOptions options = job_options_copy(&schedule->options);
         char date[CALENDAR_FIXED_SIZE];
         int r;
 
-        options = job_options_copy(&schedule->options);
-        if ((*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0))
+        if (*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0)
                 return -EILSEQ;
 
         /* Without a date, a person has started the job, and may have edited cluster.cnf for it. */

@@ -23,10 +23,9 @@ static void emit_running_job(JobStore *s) {
 
 /* For a collector of metrics: it is no reason to fail. */
 static void update_metrics(const JobStore *s, const Job *changed) {
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_free_ char *text = NULL;
 
-        config = config_load_lenient(NULL);
         if (!textfile_has_collector(config->textfile_directory))
                 return;
 

@@ -175,7 +175,6 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
 int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         _cleanup_free_ char *who = requester_to_string(by);
         _cleanup_free_ char *why = format("requested by %s", who ?: "?"), *explained = requester_with_reason(by);
-        _cleanup_free_ char *text = xstrdup("rolling back");
         int r;
 
         r = job_add_rollback(j, by, force);
@@ -184,15 +183,14 @@ int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
 
         free(j->why_revert);
         j->why_revert = TAKE_PTR(why);
-        free(j->stuck_text);
-        j->stuck_text = NULL;
+        free(TAKE_PTR(j->stuck_text));
         j->revert = true;
         j->attempts = 0;
         j->ended_usec = 0;
         log_event(EVENT_JOB_REVERTING, LOG_WARNING,
                   &(EventContext){ .job = j->id, .job_units = j->units, .requester = by->user, .reason = by->reason },
                   "Job %s is being rolled back: requested by %s", j->id, explained);
-        store_set_job(s, j, JOB_RUNNING, text);
+        store_set_job(s, j, JOB_RUNNING, "rolling back");
         store_wake(s);
         return 0;
 }
