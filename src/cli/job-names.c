@@ -20,9 +20,8 @@ static bool is_abbreviation(const char *word) {
 }
 
 static void add_match(char ***matches, const char *word, const char *id) {
-        if (!job_id_is_valid(id) || strncmp(id, word, strlen(word)) != 0 || strv_contains(*matches, id))
-                return;
-        strv_append(matches, id);
+        if (job_id_is_valid(id) && starts_with(id, word))
+                strv_append_once(matches, id);
 }
 
 static int find_matches(const char *word, bool is_backup, char ***matches) {

@@ -94,8 +94,7 @@ static void add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
         if (w->links == 0) {
                 if (fault == FAULT_OWNER && !f->paths[fault])
                         f->stranger = owner;
-                if (!strv_contains(f->paths[fault], entry))
-                        strv_append(f->paths + fault, entry);
+                strv_append_once(f->paths + fault, entry);
                 return;
         }
 

@@ -19,16 +19,8 @@
 #define GZIP_FORMAT (16 + MAX_WBITS)
 #define CHUNK_SIZE (256U * 1024U)
 
-static void archive_free_reader(struct archive *a) {
-        (void) archive_read_free(a);
-}
-
-static void archive_free_writer(struct archive *a) {
-        (void) archive_write_free(a);
-}
-
-DEFINE_CLEANUP(struct archive *, archive_free_reader)
-DEFINE_CLEANUP(struct archive *, archive_free_writer)
+DEFINE_CLEANUP(struct archive *, archive_read_free)
+DEFINE_CLEANUP(struct archive *, archive_write_free)
 
 /* Bytes that grow, are limited, and are wiped when freed. */
 typedef struct Secret {
@@ -228,7 +220,7 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
 int package_archive_read(const void *packed, size_t size, PackageArchive **ret, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = xcalloc(1, sizeof(PackageArchive));
         _cleanup_(secret_done) Secret tar = { .size = 0 };
-        _cleanup_(archive_free_readerp) struct archive *a = check_alloc(archive_read_new());
+        _cleanup_(archive_read_freep) struct archive *a = check_alloc(archive_read_new());
         struct archive_entry *metadata;
         size_t total = 0;
         int r;
@@ -336,7 +328,7 @@ static int open_writer(struct archive *a, bool pax, Secret *packed) {
 
 int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, Error **reterr) {
         _cleanup_(secret_done) Secret packed = { .size = 0 };
-        _cleanup_(archive_free_writerp) struct archive *a = check_alloc(archive_write_new());
+        _cleanup_(archive_write_freep) struct archive *a = check_alloc(archive_write_new());
         int r;
 
         r = open_writer(a, needs_pax(p), &packed);

@@ -61,12 +61,6 @@ static int canonical_path(const char *raw, char **ret, Error **reterr) {
         return 0;
 }
 
-static bool is_below_top(const char *path) {
-        size_t n = strlen(PACKAGE_TOP);
-
-        return strncmp(path, PACKAGE_TOP, n) == 0 && (path[n] == '/' || path[n] == '\0');
-}
-
 /* A script that copies the file of a client may follow a link, and the client's owner can read the result. So in that
  * half, a link may lead only to where the vendor's own client files are. */
 static int check_absolute_link(const char *path, const char *target, Error **reterr) {
@@ -134,7 +128,8 @@ bool package_entry_is_beside_top(struct archive_entry *metadata) {
         const char *raw = archive_entry_pathname(metadata);
         _cleanup_free_ char *path = NULL;
 
-        return raw && is_plain_ascii(raw) && canonical_path(raw, &path, NULL) >= 0 && *path && !is_below_top(path);
+        return raw && is_plain_ascii(raw) && canonical_path(raw, &path, NULL) >= 0 && *path &&
+               !path_is_below(path, PACKAGE_TOP);
 }
 
 static bool has_plausible_times(struct archive_entry *metadata) {
@@ -159,7 +154,7 @@ int package_check_entry(struct archive_entry *metadata, char **ret_path, Error *
                 return r;
 
         /* "./" is what tar makes of the folder it was called in. */
-        if (path[0] == '\0' ? archive_entry_filetype(metadata) != AE_IFDIR : !is_below_top(path))
+        if (path[0] == '\0' ? archive_entry_filetype(metadata) != AE_IFDIR : !path_is_below(path, PACKAGE_TOP))
                 return refuse(reterr, raw, "is not inside " PACKAGE_TOP "/");
         if (streq(path, PACKAGE_TOP) && archive_entry_filetype(metadata) != AE_IFDIR)
                 return refuse(reterr, raw, "must be a directory");

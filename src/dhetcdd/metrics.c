@@ -82,11 +82,11 @@ static void put_result(FILE *f, const Job *j) {
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
 
-static void count_steps(const Job *j, const char *dir, Steps *s) {
+static void count_steps(const Job *j, const char *jobs_dir, Steps *s) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_(job_view_done) JobView view = {};
 
-        if (txn_log_read(dir, &records, NULL, NULL) < 0)
+        if (job_read_log(j, jobs_dir, &records, NULL) < 0)
                 return; /* there is none yet, or the job itself says what is wrong with it */
 
         FOREACH_ITEM (record, records, items) {
@@ -101,10 +101,9 @@ static void count_steps(const Job *j, const char *dir, Steps *s) {
 }
 
 static void put_steps(FILE *f, const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *dir = job_dir(j, jobs_dir);
         Steps s = {};
 
-        count_steps(j, dir, &s);
+        count_steps(j, jobs_dir, &s);
 
         textfile_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
         fprintf(f,

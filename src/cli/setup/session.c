@@ -127,7 +127,7 @@ typedef struct Attempt {
 } Attempt;
 
 static void forget_password(Login *login) {
-        login->password = secret_free(login->password);
+        free_secret(TAKE_PTR(login->password));
 }
 
 void login_done(Login *login) {
@@ -452,7 +452,7 @@ static int send_answer(Session *s, const char *answer) {
 
 /* The answer is used once, and is not kept. */
 static int relay_question(Attempt *a, Session *s, const char *question) {
-        _cleanup_(secret_freep) char *answer = NULL;
+        _cleanup_(free_secretp) char *answer = NULL;
         int r;
 
         print_finished_lines(a, s);

@@ -66,13 +66,6 @@ static void on_continue(int signal) {
         errno = saved_errno;
 }
 
-char *secret_free(char *secret) {
-        if (secret)
-                explicit_bzero(secret, strlen(secret));
-        free(secret);
-        return NULL;
-}
-
 static int read_answer(int fd, const char *question, unsigned seconds, char answer[static ANSWER_SIZE]) {
         struct pollfd p = { fd, POLLIN };
         ssize_t n;
@@ -107,7 +100,7 @@ static int read_answer(int fd, const char *question, unsigned seconds, char answ
 }
 
 int terminal_ask_secret(const char *question, unsigned seconds, char **ret) {
-        _cleanup_(secret_freep) char *answer = xcalloc(1, ANSWER_SIZE);
+        _cleanup_(free_secretp) char *answer = xcalloc(1, ANSWER_SIZE);
         _cleanup_close_ int fd = open_terminal();
         const struct sigaction stop = { .sa_handler = on_stop, .sa_flags = SA_RESTART | SA_NODEFER };
         const struct sigaction resume = { .sa_handler = on_continue, .sa_flags = SA_RESTART };

@@ -13,8 +13,5 @@ bool terminal_exists(void);
 void terminal_on_interrupt(const char *text);
 
 /* Asks without an echo. Unlike getpass(), it lets Ctrl-C end the program, and asks again after Ctrl-Z. The answer
- * ends with a newline; the caller passes it to secret_free(). Returns -ENOKEY for an empty answer. */
+ * ends with a newline; the caller passes it to free_secret(). Returns -ENOKEY for an empty answer. */
 int terminal_ask_secret(const char *question, unsigned seconds, char **ret) _must_check_;
-
-char *secret_free(char *secret);
-DEFINE_CLEANUP(char *, secret_free)

@@ -114,31 +114,26 @@ static int check_packages(Site *site) {
 
 /* ---- the plan ---- */
 
-static void plan_change(SiteHost *h, const char *text) {
-        if (!strv_contains(h->changes, text))
-                strv_append(&h->changes, text);
-}
-
 static void plan_changes(SiteHost *h, char *const *texts) {
         STRV_FOREACH (text, texts)
-                plan_change(h, *text);
+                strv_append_once(&h->changes, *text);
 }
 
 /* A host without this version cannot be asked. */
 static void plan_installation(const Site *site, SiteHost *h) {
-        plan_change(h, PURPOSE("install dhetcd %s%s%s", site->package.version, h->version ? " in place of " : "",
-                               h->version ?: ""));
+        strv_append_once(&h->changes, PURPOSE("install dhetcd %s%s%s", site->package.version,
+                                              h->version ? " in place of " : "", h->version ?: ""));
         if (!h->has_helper)
-                plan_change(h, SETUP_CHANGE_KEY);
-        plan_change(h, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account));
-        plan_change(h, SETUP_CHANGE_PIN);
-        plan_change(h, PURPOSE(SETUP_CHANGE_STORE, "the login and "));
+                strv_append_once(&h->changes, SETUP_CHANGE_KEY);
+        strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account));
+        strv_append_once(&h->changes, SETUP_CHANGE_PIN);
+        strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_STORE, "the login and "));
         if (args.mail)
-                plan_change(h, PURPOSE(SETUP_CHANGE_MAIL, args.mail));
+                strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_MAIL, args.mail));
         else if (site->common.notify)
-                plan_change(h, "copy the notification recipients, unless it has its own");
+                strv_append_once(&h->changes, "copy the notification recipients, unless it has its own");
         STRV_FOREACH (timer, site_timers(site, h))
-                plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, *timer));
+                strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_ENABLE, *timer));
 }
 
 static int plan_action(Site *site, SiteHost *h, const char *action, Error **reterr) {
@@ -165,7 +160,7 @@ static int plan_host(Site *site, SiteHost *h, Error **reterr) {
 
         FOREACH_SITE_HOST (other, site)
                 if (other->new_way)
-                        plan_change(h, other->new_way);
+                        strv_append_once(&h->changes, other->new_way);
         if (h->needs_package) {
                 plan_installation(site, h);
                 return 0;

@@ -37,9 +37,8 @@ bool cnf_host_is_valid(const char *text) {
 }
 
 static void append_once(char ***list, const char *text) {
-        if (!text || !*text || strv_contains(*list, text))
-                return;
-        strv_append(list, text);
+        if (text && *text)
+                strv_append_once(list, text);
 }
 
 static void append_all(char ***list, char *const *texts) {

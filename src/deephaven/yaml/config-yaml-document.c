@@ -21,9 +21,6 @@
 #define MERGE "<<"
 #define IGNORED_MAX 8U
 
-DEFINE_CLEANUP(yaml_parser_t *, yaml_parser_delete)
-DEFINE_CLEANUP(yaml_event_t *, yaml_event_delete)
-
 /* A mapping or sequence that we are in. */
 typedef struct Level {
         json_t *container;
@@ -478,19 +475,14 @@ static int take_event(Builder *b, const yaml_event_t *event, Error **reterr) {
 /* etcd stops after the first document, so the rest need not even be YAML. */
 static void note_second_document(Builder *b, yaml_parser_t *parser, size_t line) {
         for (;;) {
-                yaml_event_t event;
-                bool has_content, end;
+                _cleanup_(yaml_event_delete) yaml_event_t event = {};
 
                 if (!yaml_parser_parse(parser, &event))
                         break;
-                has_content = event.type == YAML_MAPPING_START_EVENT || event.type == YAML_SEQUENCE_START_EVENT ||
-                              (event.type == YAML_SCALAR_EVENT && event.data.scalar.length > 0);
-                end = event.type == YAML_STREAM_END_EVENT;
-                yaml_event_delete(&event);
-
-                if (end)
+                if (event.type == YAML_STREAM_END_EVENT)
                         return;
-                if (has_content)
+                if (event.type == YAML_MAPPING_START_EVENT || event.type == YAML_SEQUENCE_START_EVENT ||
+                    (event.type == YAML_SCALAR_EVENT && event.data.scalar.length > 0))
                         break;
         }
         note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
@@ -498,8 +490,7 @@ static void note_second_document(Builder *b, yaml_parser_t *parser, size_t line)
 
 static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
         for (;;) {
-                yaml_event_t event;
-                _cleanup_(yaml_event_deletep) _unused_ yaml_event_t *owner = NULL;
+                _cleanup_(yaml_event_delete) yaml_event_t event = {};
                 int r;
 
                 if (!yaml_parser_parse(parser, &event)) {
@@ -507,7 +498,6 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
                                 out_of_memory();
                         return bad_yaml(&parser->problem_mark, parser->problem ?: "invalid YAML", reterr);
                 }
-                owner = &event;
 
                 r = take_event(b, &event, reterr);
                 if (r < 0)
@@ -523,10 +513,9 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
 
 int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
-        _cleanup_(yaml_parser_deletep) _unused_ yaml_parser_t *owner = NULL;
+        _cleanup_(yaml_parser_delete) yaml_parser_t parser = {};
         size_t bom = size >= 3 ? bom_size(text) : 0;
         _cleanup_(builder_done) Builder b = { .text = text + bom, .size = size - bom, .bom = bom };
-        yaml_parser_t parser;
         int r;
 
         if (size > CONFIG_YAML_SIZE_MAX)
@@ -534,7 +523,6 @@ int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error
         d = xcalloc(1, sizeof(YamlDocument));
         if (!yaml_parser_initialize(&parser))
                 out_of_memory();
-        owner = &parser;
         d->utf16 = size >= 2 && (memcmp(text, "\xFF\xFE", 2) == 0 || memcmp(text, "\xFE\xFF", 2) == 0);
         if (!d->utf16)
                 yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
