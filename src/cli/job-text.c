@@ -82,12 +82,6 @@ static char *cnf_edit_to_string(const JobView *job) {
                                         : "the previous version is next to it, as cluster.cnf.TIME.bak");
 }
 
-static char *installer_run_to_string(const JobView *job) {
-        if (!job->installer_ran)
-                return NULL;
-        return xstrdup("its changes are not listed here, and cannot be rolled back");
-}
-
 const char *job_changes_remark(const JobView *job) {
         return job->record.revert ? ", as changed by the job before its rollback" : "";
 }
@@ -160,7 +154,7 @@ void job_result(const JobView *job, bool brief, JobField on_field, void *userdat
                 on_field(userdata, "Before that", record->own_end->text, NULL);
 }
 
-static void print_fields(const JobView *job, bool brief, JobField on_field, void *userdata) {
+void job_fields(const JobView *job, bool brief, JobField on_field, void *userdata) {
         const RecordedEnd *end =
                 job->record.own_end ?: &(RecordedEnd){ .text = job->record.text, .ended_usec = job->record.ended_usec };
         const Requester requester = job_order_requester(&job->record.order);
@@ -182,7 +176,9 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Members before", members_to_string(job, /* after= */ false), .detail = true },
                 { "Members after", members_to_string(job, /* after= */ true), .detail = true },
                 { "Edited", cnf_edit_to_string(job), .detail = true },
-                { "Installer", installer_run_to_string(job), .detail = true },
+                { "Installer",
+                  job->installer_ran ? xstrdup("its changes are not listed here, and cannot be rolled back") : NULL,
+                  .detail = true },
         };
 
         job_result(job, brief, on_field, userdata);
@@ -192,12 +188,4 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 free(fields[i].value);
         }
         job_rollbacks(job, on_field, userdata);
-}
-
-void job_fields(const JobView *job, JobField on_field, void *userdata) {
-        print_fields(job, /* brief= */ false, on_field, userdata);
-}
-
-void job_brief_fields(const JobView *job, JobField on_field, void *userdata) {
-        print_fields(job, /* brief= */ true, on_field, userdata);
 }

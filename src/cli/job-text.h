@@ -9,9 +9,10 @@
 #define JOB_COMMANDS_NEED_ROOT "run those below in a root shell (sudo -i)"
 #define JOB_RESULT_LABEL "Result"
 
-/* Calls `on_field` for each known field of a job: "Requested by", "alice". `command` is as in field_print(). */
+/* Calls `on_field` for each known field of a job: "Requested by", "alice". `command` is as in field_print(). The brief
+ * form leaves out the request's details and the members. */
 typedef void (*JobField)(void *userdata, const char *name, const char *value, const char *command);
-void job_fields(const JobView *job, JobField on_field, void *userdata);
+void job_fields(const JobView *job, bool brief, JobField on_field, void *userdata);
 
 /* Returns the end of the heading for a host's changed files, which is empty unless they were rolled back. */
 const char *job_changes_remark(const JobView *job);
@@ -26,6 +27,3 @@ void job_rollbacks(const JobView *job, JobField on_field, void *userdata);
 
 /* The cause, the evidence, and the state of the cluster. The brief form follows the job's headline. */
 void job_result(const JobView *job, bool brief, JobField on_field, void *userdata);
-
-/* As job_fields(), without the request's details and the members. */
-void job_brief_fields(const JobView *job, JobField on_field, void *userdata);

@@ -48,11 +48,6 @@ static int collect_nodes(const char *initial_cluster, PackageInfo *info, Error *
         return 0;
 }
 
-static void forget_nodes(PackageInfo *info) {
-        strv_free(TAKE_PTR(info->nodes));
-        strv_free(TAKE_PTR(info->names));
-}
-
 static bool begins_with(const char *list, const char *start) {
         size_t n = strlen(start);
 
@@ -76,7 +71,8 @@ static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, Error *
         if (*cluster && begins_with(*cluster, c->initial_cluster))
                 return 0;
 
-        forget_nodes(info);
+        strv_free(TAKE_PTR(info->nodes));
+        strv_free(TAKE_PTR(info->names));
         r = collect_nodes(c->initial_cluster, info, reterr);
         if (r < 0)
                 return r;

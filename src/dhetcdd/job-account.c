@@ -149,12 +149,6 @@ static void add_pause(JobView *view, const RestartNote *restart) {
                           from, restart->host ?: "?");
 }
 
-static void add_pauses(JobView *view) {
-        FOREACH_ITEM (restart, &view->notes, restarts)
-                if (restart->outage)
-                        add_pause(view, restart);
-}
-
 static void add_task(JobView *view, const char *label, const Hint *task) {
         if (task->command)
                 job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
@@ -213,7 +207,9 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         if (view->notes.crash && has_state(view, JOB_SUCCEEDED))
                 job_view_add_line(view, "Warning", "the worker %s, and another one completed the job",
                                   view->notes.crash);
-        add_pauses(view);
+        FOREACH_ITEM (restart, &view->notes, restarts)
+                if (restart->outage)
+                        add_pause(view, restart);
         account_add_tolerance(view);
         r = account_add_client_servers(view);
         if (view->notes.lost_roles)

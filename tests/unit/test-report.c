@@ -90,7 +90,7 @@ static void test_fields(void **state) {
         FILE *f = open_memstream(&text, &size);
 
         assert_int_equal(job_view_read(v, &view, NULL), 0);
-        job_fields(&view, append_field, f);
+        job_fields(&view, /* brief= */ false, append_field, f);
         fclose(f);
         assert_string_equal(text, "Now=done\nNodes=10.0.0.2\nRequested by=alice\nQueued=-\nEnded=-\n"
                                   "Options=wait: yes, restart: needed, wait-timeout: 1min 30s\n"

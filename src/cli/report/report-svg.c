@@ -107,10 +107,6 @@ static void draw_step(Chart *c, const JobStep *step) {
 
 /* ---- by host ---- */
 
-static bool is_of(const ReportLine *line, const char *host) {
-        return streq(line->host, host);
-}
-
 static char **find_timeline_hosts(const Report *report) {
         _cleanup_strv_ char **hosts = NULL;
 
@@ -129,9 +125,9 @@ static void draw_host(Chart *c, const Report *report, const char *host) {
         label(c, name);
         FOREACH_ITEM (line, report, lines) {
                 int64_t when = line->usec, ended = when;
-                bool restart = is_of(line, host) && streq(line->phase, "restarting");
+                bool restart = streq(line->phase, "restarting");
 
-                if (!is_of(line, host))
+                if (!streq(line->host, host))
                         continue;
                 if (restart)
                         ended = report_restarted_at(report, line) ?: c->until;

@@ -89,7 +89,7 @@ static void write_job_section(FILE *f, const JobView *job) {
         fprintf(f, " <span class=\"badge %s\">", is_class(state) ? state : "");
         html_escape(f, state ?: "?");
         fputs("</span></h1>\n<table>\n", f);
-        job_fields(job, write_field, f);
+        job_fields(job, /* brief= */ false, write_field, f);
         write_tasks(f, NEXT_STEPS_HEADING, job->next_steps, job->n_next_steps);
         write_tasks(f, GIVE_UP_HEADING, job->give_up_steps, job->n_give_up_steps);
         fputs("</table>\n", f);

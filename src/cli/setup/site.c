@@ -366,15 +366,6 @@ static bool is_complaint(const char *line) {
                strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Problem");
 }
 
-static void sort_line(const char *line, char ***log, char ***needs) {
-        if (strncmp(line, SESSION_NEEDS, strlen(SESSION_NEEDS)) == 0) {
-                strv_append(needs, line + strlen(SESSION_NEEDS));
-                return;
-        }
-
-        strv_append(log, line);
-}
-
 /* The last lines of a package manager only sum up. The cause is at its first complaint, or in the output of a package's
  * script just before that. */
 static void find_cause(char *output, char ***ret, char ***ret_needs) {
@@ -383,7 +374,10 @@ static void find_cause(char *output, char ***ret, char ***ret_needs) {
         char *rest = NULL;
 
         for (char *line = strtok_r(output, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest))
-                sort_line(line, &lines, ret_needs);
+                if (starts_with(line, SESSION_NEEDS))
+                        strv_append(ret_needs, line + strlen(SESSION_NEEDS));
+                else
+                        strv_append(&lines, line);
 
         n = strv_length(lines);
         while (first < n && !is_complaint(lines[first]))

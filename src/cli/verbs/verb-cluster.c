@@ -112,7 +112,7 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
         }
 }
 
-bool cluster_is_healthy(const ClusterStatus *cluster) {
+static bool cluster_is_healthy(const ClusterStatus *cluster) {
         if (!streq(cluster->list, "quorum") || cluster->alarms)
                 return false;
         if (some_are_apart(cluster) || strv_length(cluster->foreign_endpoints) > 0)

@@ -6,4 +6,3 @@
 
 /* Prints the table of members, and a summary. Returns an exit code. */
 int cluster_print(const ClusterStatus *cluster);
-bool cluster_is_healthy(const ClusterStatus *cluster);

@@ -153,7 +153,7 @@ static void print_brief(const char *id, const JobView *job) {
         if (args.legend && asks_for_commands(job))
                 print_field(NULL, "Commands", JOB_COMMANDS_NEED_ROOT, NULL);
 
-        job_brief_fields(job, print_field, NULL);
+        job_fields(job, /* brief= */ true, print_field, NULL);
         if (args.legend)
                 printf("%14s: dhetcd show %s\n", "Details", id);
         print_next_steps(job);
@@ -189,7 +189,7 @@ int verb_show(int argc, char **argv) {
         }
 
         print_state(argv[1], &job);
-        job_fields(&job, print_field, NULL);
+        job_fields(&job, /* brief= */ false, print_field, NULL);
         print_next_steps(&job);
         print_job_steps(&job);
         print_snapshots(&job);

@@ -41,11 +41,6 @@ static void append_once(char ***list, const char *text) {
                 strv_append_once(list, text);
 }
 
-static void append_all(char ***list, char *const *texts) {
-        STRV_FOREACH (text, texts)
-                append_once(list, *text);
-}
-
 /* ---- the name service of this host ---- */
 
 static int append_own_addresses(char ***list) {
@@ -234,7 +229,8 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
                         continue;
                 if (r < 0)
                         return r;
-                append_all(&node->addresses, found);
+                STRV_FOREACH (address, found)
+                        append_once(&node->addresses, *address);
                 node->host_resolves = node->host_resolves || is_host;
                 if (domain && spelling == node->spellings)
                         has_qualified = true;

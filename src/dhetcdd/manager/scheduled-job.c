@@ -55,19 +55,13 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         return job_new(scheduled_kind(schedule), schedule->nodes, &options, schedule->uid, ret);
 }
 
-static int check_may_wait(const JobStore *s, const Schedule *schedule, Error **reterr) {
-        if (!schedule->options.no_wait)
-                return 0;
-        return job_check_idle(&s->queue, reterr);
-}
-
 static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, Job **ret,
                    Error **reterr) {
         _cleanup_(job_freep) Job *j = NULL;
         Requester by;
         int r;
 
-        r = check_may_wait(s, schedule, reterr);
+        r = schedule->options.no_wait ? job_check_idle(&s->queue, reterr) : 0;
         if (r < 0)
                 return r;
 
