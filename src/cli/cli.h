@@ -115,7 +115,8 @@ json_t *client_get_changes(sd_bus *bus, const JobView *job);
 /* Send a call whose answer is a string, or a JSON object in a string. Caller frees. */
 int client_call_string(sd_bus *bus, sd_bus_message *call, char **ret);
 int client_call_json(sd_bus *bus, sd_bus_message *call, json_t **ret);
-/* Calls a method that takes no argument or one string, and parses its JSON answer. */
+/* Calls a method that takes no argument or one string, and parses its JSON answer. If `bus` is NULL, the call gets a
+ * connection of its own. */
 int client_ask(sd_bus *bus, const char *method, const char *argument, json_t **ret);
 /* Sets an option of the request; takes the value, a string or a boolean. */
 void request_set(const char *name, json_t *value);

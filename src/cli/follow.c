@@ -522,7 +522,6 @@ static void print_summary(const JobView *job, const char *end) {
 
 /* Prints the job's outcome if the journal's last line was not shown, or if JSON or a unit needs the outcome. */
 static int print_end(Follow *f) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_view_done) JobView job = {};
         _cleanup_free_ char *end = NULL;
         bool silent =
@@ -533,8 +532,7 @@ static int print_end(Follow *f) {
                 return state_exit_code(f->end);
 
         /* The loop has closed its connection at its end. */
-        if (client_open(&bus) == EXIT_DONE)
-                (void) client_get_job(bus, f->job, &job, &v);
+        (void) client_get_job(/* bus= */ NULL, f->job, &job, &v);
 
         end = format(JOB_END_PREFIX("%s", "%s") "%s", f->job, f->end, job.cause ?: f->text ?: "");
 

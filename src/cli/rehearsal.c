@@ -48,10 +48,9 @@ static bool has_all(const JobEntry *job, char *const *nodes) {
 }
 
 const JobEntry *last_rehearsal(char *const *nodes, JobList *ret_jobs) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         const JobEntry *newest = NULL;
 
-        if (client_open(&bus) != EXIT_DONE || client_list_jobs(bus, ret_jobs, NULL) != EXIT_DONE)
+        if (client_list_jobs(/* bus= */ NULL, ret_jobs, NULL) != EXIT_DONE)
                 return NULL;
 
         FOREACH_ITEM (job, ret_jobs, items)

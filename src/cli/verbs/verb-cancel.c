@@ -27,24 +27,12 @@ static int call_with_job(const char *method, const char *job, const char *types,
         return r < 0 ? client_fail(r) : client_call(bus, call, NULL);
 }
 
-/* client_ask() over a connection of its own: to follow a job takes long. */
-static int call_manager(const char *method, const char *argument, json_t **ret) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        int k = client_open(&bus);
-
-        return k == EXIT_DONE ? client_ask(bus, method, argument, ret) : k;
-}
-
 /* Finds the job with this ID, or without an ID the first that runs. *ret points into `jobs`, or is NULL. */
 static int find_job(const char *id, JobList *jobs, const JobEntry **ret) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int k;
 
         *ret = NULL;
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
-        k = client_list_jobs(bus, jobs, NULL);
+        k = client_list_jobs(/* bus= */ NULL, jobs, NULL);
         if (k != EXIT_DONE)
                 return k;
 
@@ -75,7 +63,6 @@ static const char *describe_cancellation(const JobRecord *job) {
 }
 
 static int print_canceled(const char *id) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_view_done) JobView job = {};
         int k;
 
@@ -84,11 +71,7 @@ static int print_canceled(const char *id) {
         if (args.quiet)
                 return EXIT_DONE;
 
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
-
-        k = client_get_job(bus, id, &job, NULL);
+        k = client_get_job(/* bus= */ NULL, id, &job, NULL);
         if (k != EXIT_DONE)
                 return k;
 
@@ -197,10 +180,10 @@ static int recover_all(void) {
         int k;
 
         password_agent_open();
-        k = call_manager("RecoverAll", NULL, &open);
+        k = client_ask(/* bus= */ NULL, "RecoverAll", NULL, &open);
         for (unsigned tries = 1; k == EXIT_FAILED && args.unit && tries < RECOVER_TRIES; tries++) {
                 (void) sleep(1); /* dhetcdd may just have died, and the request can be repeated */
-                k = call_manager("RecoverAll", NULL, &open);
+                k = client_ask(/* bus= */ NULL, "RecoverAll", NULL, &open);
         }
         /* A job that was rolled back, or refused, is no failure here: nothing is left open. */
         json_array_foreach (open, i, id) {
@@ -211,7 +194,7 @@ static int recover_all(void) {
                         return end;
                 stuck = end == EXIT_STUCK || stuck;
                 if (k == EXIT_DONE && args.json != JSON_OFF)
-                        k = call_manager("GetJob", json_string_value(id), &job);
+                        k = client_ask(/* bus= */ NULL, "GetJob", json_string_value(id), &job);
                 if (job)
                         json_array_append_new(jobs, job);
         }

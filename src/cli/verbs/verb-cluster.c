@@ -145,18 +145,14 @@ int cluster_print(const ClusterStatus *cluster) {
 }
 
 int verb_cluster(int argc, char **argv) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
         json_t *json;
         int k;
 
         password_agent_open();
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
         /* JSON also has the processes that lack a member, which takes a login to each host. */
-        k = client_ask_record(bus, args.json != JSON_OFF ? "Probe" : "ProbeMembers", NULL, cluster_answer_type(),
-                              &answer, &json);
+        k = client_ask_record(/* bus= */ NULL, args.json != JSON_OFF ? "Probe" : "ProbeMembers", NULL,
+                              cluster_answer_type(), &answer, &json);
         if (k != EXIT_DONE)
                 return k;
 

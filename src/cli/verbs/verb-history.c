@@ -63,18 +63,13 @@ static json_t *change_to_row(const HistoryChange *c) {
 
 int verb_history(int argc, char **argv) {
         _cleanup_(history_changes_done) HistoryChanges changes = {};
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_json_ json_t *rows = json_array();
         size_t width = terminal_width(STDOUT_FILENO);
         json_t *json;
         int k;
 
         password_agent_open();
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
-
-        k = client_ask_array(bus, "GetHistory", history_changes_type(), &changes, &json);
+        k = client_ask_array(/* bus= */ NULL, "GetHistory", history_changes_type(), &changes, &json);
         if (k != EXIT_DONE)
                 return k;
 

@@ -219,16 +219,11 @@ static void allow_known_downgrade(void) {
 
 /* The schedule stores the old member's ID, so that it never removes a later member at the same address. */
 static int request_old_member(const char *address) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
         int k;
 
         password_agent_open();
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
-
-        k = client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, NULL);
+        k = client_ask_record(/* bus= */ NULL, "Probe", NULL, cluster_answer_type(), &answer, NULL);
         if (k != EXIT_DONE)
                 return k;
 
@@ -408,14 +403,11 @@ int schedules_print(const ScheduleList *schedules) {
 }
 
 static int list_schedules(void) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
         json_t *array;
-        int k = client_open(&bus);
+        int k;
 
-        if (k != EXIT_DONE)
-                return k;
-        k = schedules_read(bus, &schedules, &array);
+        k = schedules_read(/* bus= */ NULL, &schedules, &array);
         if (k != EXIT_DONE)
                 return k;
         pager_open();
