@@ -151,6 +151,8 @@ int confirm(const char *what);
 /* Prints text from elsewhere without its control characters; a unified diff of it with colours. */
 void print_clean(FILE *f, const char *text);
 void print_diff(const char *diff);
+/* Formats a line, and prints it as print_clean() does, followed by a newline. */
+void print_clean_line(FILE *f, const char *fmt, ...) _printf_(2, 3);
 /* Escapes text for use between tags or in a quoted attribute; control characters become spaces. */
 void html_escape(FILE *f, const char *text);
 int client_fail(int error); /* reports an errno, and returns the exit code for it */

@@ -82,8 +82,7 @@ static bool shows_lines(void) {
 static void say(const char *text) {
         if (args.json != JSON_OFF)
                 return;
-        print_clean(stdout, text);
-        putchar('\n');
+        print_clean_line(stdout, "%s", text);
         fflush(stdout);
 }
 

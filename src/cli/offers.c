@@ -28,9 +28,7 @@ bool has_word(const char *words, const char *word) {
 void offer(const Typed *typed, const char *candidate, const char *text) {
         if (strncmp(candidate, typed->text, strlen(typed->text)) != 0 || strv_contains(typed->arguments, candidate))
                 return;
-        printf("%.*s%s\t", (int) (typed->text - typed->word), typed->word, candidate);
-        print_clean(stdout, text);
-        printf("\n");
+        print_clean_line(stdout, "%.*s%s\t%s", (int) (typed->text - typed->word), typed->word, candidate, text);
 }
 
 void offer_words(const Typed *typed, const char *words) {

@@ -115,6 +115,18 @@ void print_clean(FILE *f, const char *text) {
                 fputc((unsigned char) *text < ' ' && *text != '\t' ? ' ' : *text, f);
 }
 
+void print_clean_line(FILE *f, const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        text = format_args(fmt, ap);
+        va_end(ap);
+
+        print_clean(f, text);
+        fputc('\n', f);
+}
+
 bool asked_yes(const char *question) {
         char answer[16] = "";
 

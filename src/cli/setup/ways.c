@@ -204,11 +204,9 @@ static bool reads_usual_file(const char *account, const Way *way) {
 
 static void print_match_block(const char *account, const Sshd *sshd, bool reads) {
         fprintf(stderr, "Match User %s\n", account);
-        if (!reads) {
-                fputs("    AuthorizedKeysFile " SSHD_USUAL_KEYS " ", stderr);
-                print_clean(stderr, streq(sshd->key_files, "none") ? "" : sshd->key_files);
-                fputc('\n', stderr);
-        }
+        if (!reads)
+                print_clean_line(stderr, "    AuthorizedKeysFile " SSHD_USUAL_KEYS " %s",
+                                 streq(sshd->key_files, "none") ? "" : sshd->key_files);
         if (sshd->refuses_keys)
                 fputs("    PubkeyAuthentication yes\n", stderr);
         if (sshd->needs_more)

@@ -49,12 +49,6 @@ static void backup_rows_done(BackupRows *rows) {
         pool_free(rows->pool);
 }
 
-static void say_missing(const char *what, const char *why) {
-        fprintf(stderr, "dhetcd: %s: ", what);
-        print_clean(stderr, why);
-        fputc('\n', stderr);
-}
-
 static const char *describe_backup_state(const BackupDescription *d) {
         if (d->damaged)
                 return "damaged";
@@ -109,8 +103,8 @@ static int add_backups_of_job(sd_bus *bus, const char *id, const Catalog *catalo
         if (job.notes.backup)
                 add_noted_backup(rows, &job.record.order, job.notes.backup);
         else if (job.unreadable)
-                say_missing(pool_format(&rows->pool, "Could not find out whether job %s has a backup", id),
-                            job.unreadable);
+                print_clean_line(stderr, "dhetcd: Could not find out whether job %s has a backup: %s", id,
+                                 job.unreadable);
         return EXIT_DONE;
 }
 
@@ -163,10 +157,11 @@ int backup_list_verb(sd_bus *bus) {
 
         r = backup_catalog(bus, &catalog, &why);
         if (r < 0)
-                say_missing("Only the backups that this host's jobs have recorded are listed", error_text(why, r));
+                print_clean_line(stderr, "dhetcd: Only the backups that this host's jobs have recorded are listed: %s",
+                                 error_text(why, r));
         FOREACH_ITEM (h, &catalog, hosts)
                 if (h->error)
-                        say_missing("A host's backups are not listed", h->error);
+                        print_clean_line(stderr, "dhetcd: A host's backups are not listed: %s", h->error);
 
         rows.items = pool_calloc(&rows.pool, catalog.n_backups + jobs.n_items * JOB_NODES_MAX, sizeof(BackupRow));
 

@@ -81,9 +81,7 @@ static int print_canceled(const char *id) {
                 return EXIT_DONE;
         }
 
-        printf("Job %s is %s: ", id, job.record.state);
-        print_clean(stdout, job.record.text);
-        putchar('\n');
+        print_clean_line(stdout, "Job %s is %s: %s", id, job.record.state, job.record.text);
         return EXIT_DONE;
 }
 

@@ -21,15 +21,9 @@ static const Column columns[] = {
 };
 
 static void print_causes(const ClusterStatus *cluster) {
-        FOREACH_ITEM (row, cluster, members) {
-                const char *error = row->error;
-
-                if (!error || row->answers) /* an alarm is explained below */
-                        continue;
-                printf("%s: ", row->name ?: row->endpoint ?: "?");
-                print_clean(stdout, error);
-                putchar('\n');
-        }
+        FOREACH_ITEM (row, cluster, members)
+                if (row->error && !row->answers) /* an alarm is explained below */
+                        print_clean_line(stdout, "%s: %s", row->name ?: row->endpoint ?: "?", row->error);
 }
 
 static void print_first_expiry(const ClusterStatus *cluster) {
@@ -68,22 +62,15 @@ static bool some_are_apart(const ClusterStatus *cluster) {
         return cluster->fault_tolerance < spare_voters(cluster);
 }
 
-static void print_foreign_endpoints(const ClusterStatus *cluster) {
-        STRV_FOREACH (url, cluster->foreign_endpoints) {
-                print_clean(stdout, *url);
-                puts(", an endpoint of the root client, answers for another cluster; see \"dhetcd doctor\".");
-        }
-}
-
 static void print_cluster_summary(const ClusterStatus *cluster) {
         int64_t tolerance = cluster->fault_tolerance;
 
         /* Without config.yaml, the certificate of a running member may be impossible to verify. */
         if (cluster->config_error && streq(cluster->list, "none") && !cluster->lost && !cluster->login_refused) {
-                fputs("The state of the cluster is unknown. The etcd configuration of this host is not usable: ",
-                      stdout);
-                print_clean(stdout, cluster->config_error);
-                putchar('\n');
+                print_clean_line(
+                        stdout,
+                        "The state of the cluster is unknown. The etcd configuration of this host is not usable: %s",
+                        cluster->config_error);
                 return;
         }
 
@@ -105,11 +92,13 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
                 printf("it tolerates %lld failure%s.\n", (long long) tolerance, tolerance > 1 ? "s" : "");
         if (some_are_apart(cluster))
                 puts("Some members are not connected to each other; see \"dhetcd doctor\".");
-        print_foreign_endpoints(cluster);
-        if (cluster->alarms) {
-                print_clean(stdout, cluster->alarms_explained ?: cluster->alarms);
-                puts(".");
-        }
+        STRV_FOREACH (url, cluster->foreign_endpoints)
+                print_clean_line(
+                        stdout,
+                        "%s, an endpoint of the root client, answers for another cluster; see \"dhetcd doctor\".",
+                        *url);
+        if (cluster->alarms)
+                print_clean_line(stdout, "%s.", cluster->alarms_explained ?: cluster->alarms);
 }
 
 static bool cluster_is_healthy(const ClusterStatus *cluster) {

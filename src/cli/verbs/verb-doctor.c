@@ -29,12 +29,6 @@ static bool is_note(const FindingRecord *finding) {
         return streq(finding->severity, "note");
 }
 
-static void print_prefixed(const char *before, const char *text) {
-        fputs(before, stdout);
-        print_clean(stdout, text);
-        putchar('\n');
-}
-
 static bool same_row(const FindingRecord *a, const FindingRecord *b) {
         return streq(a->id, b->id) && streq(a->host, b->host) && streq(a->severity, b->severity) &&
                streq(a->cause, b->cause);
@@ -58,7 +52,7 @@ static void print_row_details(const DoctorAnswer *answer, const FindingRecord *f
                 putchar('\n');
                 field_print(&layout, "cause", first->cause ?: "?", NULL);
         } else
-                print_prefixed(" ", first->cause ?: "?");
+                print_clean_line(stdout, " %s", first->cause ?: "?");
 
         for (const FindingRecord *f = first; f; f = next) {
                 next = find_in_row(answer, f, f + 1);
@@ -142,8 +136,7 @@ static void print_backup_age(const NewestBackup *backup) {
 
         printf("The last good backup is %" PRIu64 " h %" PRIu64 " min old%s: job ", minutes / 60, minutes % 60,
                backup->verified ? ", and verified" : "");
-        print_clean(stdout, backup->job ?: "?");
-        print_prefixed(" on ", backup->host ?: "?");
+        print_clean_line(stdout, "%s on %s", backup->job ?: "?", backup->host ?: "?");
 }
 
 static int request_findings(sd_bus *bus, DoctorAnswer *ret, json_t **ret_json) {

@@ -81,8 +81,7 @@ static void print_reasons(const Forecast *forecast) {
                         continue;
 
                 printf("%sStep %u%s: ", printed ? "" : "\n", s->index, s->skipped ? " is skipped" : "");
-                print_clean(stdout, s->why);
-                putchar('\n');
+                print_clean_line(stdout, "%s", s->why);
                 strv_append(&printed, s->why);
         }
 }

@@ -361,11 +361,8 @@ static void print_remarks(const ScheduleEntry *entry) {
         if (entry->schedule.options.old)
                 printf("The schedule of %s replaces the member %s.\n", node,
                        shell_word(entry->schedule.options.old, "?"));
-        if (dir) {
-                printf("The schedule of %s also runs the installer in ", node);
-                print_clean(stdout, dir);
-                putchar('\n');
-        }
+        if (dir)
+                print_clean_line(stdout, "The schedule of %s also runs the installer in %s", node, dir);
         if (entry->last && entry->last->missed && job_id_is_valid(entry->last->job))
                 printf("The schedule of %s for %s was missed. For details, run: dhetcd show %s\n", node,
                        SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
@@ -384,11 +381,8 @@ int schedules_print(const ScheduleList *schedules) {
                 return client_fail(-EILSEQ);
 
         FOREACH_ITEM (entry, schedules, items)
-                if (entry->unreadable) {
-                        fputs("dhetcd: A schedule will not run: ", stderr);
-                        print_clean(stderr, entry->unreadable);
-                        fputc('\n', stderr);
-                }
+                if (entry->unreadable)
+                        print_clean_line(stderr, "dhetcd: A schedule will not run: %s", entry->unreadable);
         use_time_of_host();
         table_show(columns, ELEMENTSOF(columns), rows);
 

@@ -22,15 +22,7 @@
 typedef enum Pass { PASS_PLAN, PASS_APPLY } Pass;
 
 static void print_line(const SiteHost *h, const char *text) {
-        fprintf(stderr, "%s: ", h->address);
-        print_clean(stderr, text);
-        fputc('\n', stderr);
-}
-
-static void print_indented(const char *text) {
-        fputs("  ", stderr);
-        print_clean(stderr, text);
-        fputc('\n', stderr);
+        print_clean_line(stderr, "%s: %s", h->address, text);
 }
 
 static int stop(Pass pass) {
@@ -195,7 +187,7 @@ static void print_group(Site *site, const SiteHost *first, uint64_t hosts) {
 
         STRV_FOREACH (change, first->changes)
                 if (hosts_with(site, *change) == hosts)
-                        print_indented(*change);
+                        print_clean_line(stderr, "  %s", *change);
 }
 
 /* Each change is printed once, under the hosts that have it. The first of those hosts prints it. */
@@ -263,7 +255,7 @@ static int install_packages(Site *site) {
                 if (r < 0) {
                         (void) site_report(h, why, r);
                         STRV_FOREACH (line, cause)
-                                print_indented(*line);
+                                print_clean_line(stderr, "  %s", *line);
                         return stop(PASS_APPLY);
                 }
         }
@@ -325,9 +317,7 @@ static void explain_denial(Site *site, SiteHost *h) {
 static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal *refusal) {
         SiteHost *to = site_find(site, refusal->address);
 
-        fprintf(stderr, "dhetcd: %s cannot log in to ", from->address);
-        print_clean(stderr, refusal->error);
-        fputc('\n', stderr);
+        print_clean_line(stderr, "dhetcd: %s cannot log in to %s", from->address, refusal->error);
 
         if (!to || !to->session)
                 return;

@@ -71,9 +71,8 @@ static void print_job_steps(const JobView *job) {
 }
 
 static void print_path(const char *title, const char *path) {
-        printf("%s:\n  ", title);
-        print_clean(stdout, path);
-        putchar('\n');
+        printf("%s:\n", title);
+        print_clean_line(stdout, "  %s", path);
 }
 
 static void print_snapshots(const JobView *job) {
@@ -100,13 +99,9 @@ static void print_change(const FileChange *change) {
         _cleanup_free_ char *title = job_change(change);
 
         putchar('\n');
-        print_clean(stdout, title);
-        puts(":");
-        STRV_FOREACH (path, change->paths) {
-                fputs("  ", stdout);
-                print_clean(stdout, *path);
-                putchar('\n');
-        }
+        print_clean_line(stdout, "%s:", title);
+        STRV_FOREACH (path, change->paths)
+                print_clean_line(stdout, "  %s", *path);
         print_diff(change->diff ?: "");
 }
 

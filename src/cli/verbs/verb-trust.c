@@ -132,11 +132,8 @@ static const KnownKey *find_conflict(const Trust *t) {
 }
 
 static void print_keys(FILE *f, const KnownKeys *keys, const char *prefix) {
-        for (size_t i = 0; i < keys->n; i++) {
-                fprintf(f, "%s%s ", prefix, keys->items[i].fingerprint);
-                print_clean(f, keys->items[i].type);
-                fputc('\n', f);
-        }
+        for (size_t i = 0; i < keys->n; i++)
+                print_clean_line(f, "%s%s %s", prefix, keys->items[i].fingerprint, keys->items[i].type);
 }
 
 static int refuse_changed(const Trust *t, const KnownKey *known) {
