@@ -69,7 +69,7 @@ static int find_dates(const char *on, uint64_t *dates, size_t n) {
         else if (r == 0)
                 fprintf(stderr, "dhetcd: '%s' is in the past, or never occurs\n", on);
         else
-                return client_fail(r);
+                (void) client_fail(r);
         return -EINVAL;
 }
 
