@@ -119,33 +119,31 @@ static bool may(const char *path, const struct stat *st, uid_t uid, mode_t bit) 
         return st->st_mode & bit || (st->st_gid != 0 && st->st_mode & (bit << 3));
 }
 
-static int check_access(const char *path, uid_t uid, mode_t bit, char ***list) {
+static bool check_access(const char *path, uid_t uid, mode_t bit, char ***list) {
         struct stat st;
 
         if (stat(path, &st) < 0) {
                 add_problem(list, path, errno == ENOENT ? "does not exist" : "cannot be examined");
-                return 0;
+                return false;
         }
         if (may(path, &st, uid, bit))
-                return 1;
+                return true;
 
         add_problem(list, path, "cannot be read by etcd: its owner or mode is wrong");
-        return 0;
+        return false;
 }
 
 /* The directories on the way first; one sentence is enough. */
-int unpacked_check_readable(const char *path, const char *top, uid_t uid, char ***list) {
+void unpacked_check_readable(const char *path, const char *top, uid_t uid, char ***list) {
         size_t n = strlen(top);
 
         if (strncmp(path, top, n) != 0 || path[n] != '/')
-                return 0;
+                return;
         for (const char *slash = path + n; slash; slash = strchr(slash + 1, '/')) {
                 _cleanup_free_ char *dir = xstrndup(path, (size_t) (slash - path));
-                int r = check_access(dir, uid, S_IXOTH, list);
 
-                if (r <= 0)
-                        return r;
+                if (!check_access(dir, uid, S_IXOTH, list))
+                        return;
         }
         check_access(path, uid, S_IROTH, list);
-        return 0;
 }

@@ -15,4 +15,4 @@ int unpacked_check_clients(const char *package, const char *client_dir, char ***
 
 /* Checks by owners and modes that the user can read the file at `path`, below `top`. The user is assumed to be a member
  * of any group but root's. */
-int unpacked_check_readable(const char *path, const char *top, uid_t uid, char ***list) _must_check_;
+void unpacked_check_readable(const char *path, const char *top, uid_t uid, char ***list);

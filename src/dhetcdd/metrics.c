@@ -116,23 +116,16 @@ static void put_steps(FILE *f, const Job *j, const char *jobs_dir) {
 char *metrics_format(const JobQueue *q, const char *jobs_dir, const BackupStore *store) {
         _cleanup_(stored_backups_done) StoredBackups stored = {};
         const Job *last = last_ended(q);
-        char *text = NULL;
         MemStream stream;
         FILE *f = memstream_open(&stream);
-        int r;
 
         put_states(f, q);
-        r = backup_store_list(store, &stored);
+        backup_store_list(store, &stored);
         put_last_backup(f, q, &stored);
         put_good_backups(f, &stored);
         if (last) {
                 put_result(f, last);
                 put_steps(f, last, jobs_dir);
         }
-        text = memstream_finish(&stream);
-        if (r < 0) {
-                free(text);
-                return NULL;
-        }
-        return text;
+        return memstream_finish(&stream);
 }

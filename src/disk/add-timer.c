@@ -212,7 +212,7 @@ static void list_timer_nodes(const char *dir, char ***nodes) {
         }
 }
 
-int add_timers_read(const char *dir, ScheduleList *ret) {
+void add_timers_read(const char *dir, ScheduleList *ret) {
         _cleanup_strv_ char **nodes = NULL;
 
         *ret = (ScheduleList){};
@@ -223,5 +223,4 @@ int add_timers_read(const char *dir, ScheduleList *ret) {
         STRV_FOREACH (node, nodes)
                 if (read_entry(dir, *node, &ret->pool, ret->items + ret->n_items))
                         ret->n_items++;
-        return 0;
 }

@@ -24,4 +24,4 @@ int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, 
 int add_timer_remove(const char *dir, const char *node, Error **reterr) _must_check_;
 
 /* Reads all schedules, the unreadable ones too. The caller frees *ret also after a failure. */
-int add_timers_read(const char *dir, ScheduleList *ret) _must_check_;
+void add_timers_read(const char *dir, ScheduleList *ret);

@@ -216,9 +216,7 @@ int preview_schedules(Work *w, uint64_t deadline, View *v) {
 
         assert(!v->schedules);
 
-        r = add_timers_read(ADD_TIMERS_DIR, &all);
-        if (r < 0)
-                return r;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         if (sd_bus_open_system(&bus) < 0 || admin_timers_append(bus, &all) < 0)
                 v->schedules_skipped = true;

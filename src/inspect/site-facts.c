@@ -146,8 +146,10 @@ static void add_schedules(SiteFacts *site, Pool **pool) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_strv_ char **nodes = NULL;
 
-        if ((!site->new_nodes && !site->edited.others) || add_timers_read(ADD_TIMERS_DIR, &all) < 0)
+        if (!site->new_nodes && !site->edited.others)
                 return;
+
+        add_timers_read(ADD_TIMERS_DIR, &all);
         if (sd_bus_open_system(&bus) >= 0)
                 (void) (admin_timers_append(bus, &all) < 0);
 

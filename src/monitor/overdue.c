@@ -21,13 +21,10 @@ static bool needs_service(const ScheduleEntry *entry) {
         return schedule_due(entry, now_real(), /* asked= */ false, &due) > 0;
 }
 
-static int find_services(char ***ret) {
+static void find_services(char ***ret) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
-        int r;
 
-        r = add_timers_read(ADD_TIMERS_DIR, &all);
-        if (r < 0)
-                return r;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         FOREACH_ITEM (entry, &all, items) {
                 _cleanup_free_ char *unit = add_timer_service(entry->schedule.nodes[0]);
@@ -35,22 +32,19 @@ static int find_services(char ***ret) {
                 if (needs_service(entry))
                         strv_append(ret, unit);
         }
-        return 0;
 }
 
 int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) {
         _cleanup_strv_ char **before = NULL, **units = NULL;
         int r;
 
-        r = find_services(&before);
-        if (r < 0 || !before)
-                return r;
+        find_services(&before);
+        if (!before)
+                return 0;
 
         /* A date that has only just come is left to its timer. */
         sleep(TIMER_FIRST_SECONDS);
-        r = find_services(&units);
-        if (r < 0)
-                return r;
+        find_services(&units);
 
         STRV_FOREACH (unit, units) {
                 _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
@@ -73,8 +67,7 @@ int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) {
 static uint64_t due_date_of(const char *unit) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
 
-        if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
-                return 0;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         FOREACH_ITEM (entry, &all, items) {
                 _cleanup_free_ char *service = add_timer_service(entry->schedule.nodes[0]);

@@ -86,8 +86,7 @@ static int list_cnf_nodes(char ***list) {
 static void list_scheduled_nodes(char ***list) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
 
-        if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
-                return;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         FOREACH_ITEM (entry, &all, items)
                 append_addresses(list, entry->schedule.nodes);

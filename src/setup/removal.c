@@ -54,11 +54,8 @@ static bool has_open_job(void) {
 
 static int check_no_schedule(Error **reterr) {
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
-        int r;
 
-        r = add_timers_read(ADD_TIMERS_DIR, &schedules);
-        if (r < 0)
-                return fail(reterr, r, "its schedules cannot be read: %s", strerror(-r));
+        add_timers_read(ADD_TIMERS_DIR, &schedules);
 
         /* A schedule for one date is over once that date has got its job. */
         FOREACH_ITEM (entry, &schedules, items)
@@ -92,14 +89,11 @@ static int list_backup_directory(void) {
         _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_free_ char *real = NULL;
         size_t n = 0;
-        int r;
 
         if (!config->backup_directory)
                 return 0;
 
-        r = backup_store_list(BACKUP_STORE(config), &backups);
-        if (r < 0)
-                return r;
+        backup_store_list(BACKUP_STORE(config), &backups);
 
         real = realpath(config->backup_directory, NULL);
         FOREACH_ITEM (backup, &backups, items) {

@@ -143,9 +143,7 @@ static int read_endpoints(const char *dir, const json_t *future, ClientFolder *f
         if (r < 0)
                 return r;
 
-        r = endpoints_split(text ?: "", &folder->endpoints);
-        if (r < 0)
-                return r;
+        endpoints_split(text ?: "", &folder->endpoints);
         if (!folder->endpoints)
                 return fail(reterr, -EBADMSG, "the file endpoints has no entry https://HOST:PORT");
         if (strv_length(folder->endpoints) > SURVEY_ENDPOINTS_MAX)

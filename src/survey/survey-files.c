@@ -55,17 +55,12 @@ int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, Erro
         return 0;
 }
 
-static int add_endpoints(char ***list, const char *text) {
+static void add_endpoints(char ***list, const char *text) {
         _cleanup_strv_ char **urls = NULL;
-        int r;
 
-        r = endpoints_split(text, &urls);
-        if (r < 0)
-                return r;
-
+        endpoints_split(text, &urls);
         STRV_FOREACH (url, urls)
                 strv_append_once(list, *url);
-        return 0;
 }
 
 static int read_package(char ***endpoints, Error **reterr) {
@@ -82,15 +77,10 @@ static int read_package(char ***endpoints, Error **reterr) {
         if (r < 0)
                 return r;
 
-        for (const PackageEntry *entry = package->entries; entry < package->entries + package->n; entry++) {
-                if (!package_entry_is_file(entry) ||
-                    fnmatch("dh-etcd/client/*/endpoints", entry->path, FNM_PATHNAME) != 0)
-                        continue;
-
-                r = add_endpoints(endpoints, entry->data);
-                if (r < 0)
-                        return r;
-        }
+        for (const PackageEntry *entry = package->entries; entry < package->entries + package->n; entry++)
+                if (package_entry_is_file(entry) &&
+                    fnmatch("dh-etcd/client/*/endpoints", entry->path, FNM_PATHNAME) == 0)
+                        add_endpoints(endpoints, entry->data);
         return 0;
 }
 

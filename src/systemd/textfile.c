@@ -51,9 +51,6 @@ static int write_textfile(const char *directory, const char *name, const char *t
         _cleanup_free_ char *path = format("%s/%s", directory, name);
         int r;
 
-        if (!text)
-                return -EINVAL;
-
         r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         if (r == -ENOSPC)
                 return overwrite_textfile(path, text);

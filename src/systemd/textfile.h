@@ -17,7 +17,7 @@ void textfile_header(FILE *f, const char *name, const char *help);
 void textfile_gauge(FILE *f, const char *name, const char *help, uint64_t value);
 
 /* Replaces DIRECTORY/NAME, readable by everybody, if there is a collector. Where the caller's sandbox does not allow
- * that, a transient unit does it a moment later. A failure is logged; a NULL text means that memory has run out. */
+ * that, a transient unit does it a moment later. A failure is logged. */
 void textfile_publish(sd_bus *bus, const char *directory, const char *name, const char *text);
 
 /* A backup may fail before it has a job, so its result has a file of its own. */

@@ -25,9 +25,9 @@ static void expect(const char *request, bool renew, const char *before, const ch
                 json_object_update_new(m.resolved, json_pack("{ss ss ss ss}", "dh2", "", "DH2.site.invalid", "",
                                                              "dh2.other.invalid", "", "balancer.invalid", "")),
                 0);
-        assert_int_equal(membership_edit_endpoints(&m, before, renew, "\n", &once), 0);
+        once = membership_edit_endpoints(&m, before, renew, "\n");
         assert_string_equal(once, after);
-        assert_int_equal(membership_edit_endpoints(&m, once, renew, "\n", &twice), 0);
+        twice = membership_edit_endpoints(&m, once, renew, "\n");
         assert_string_equal(twice, after);
 }
 

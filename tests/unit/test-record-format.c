@@ -92,7 +92,7 @@ static void test_schedule(void **state) {
         assert_int_equal(schedule_read(schedule, &record, NULL), 0);
         assert_int_equal(add_timer_write(dir, "10.0.0.2", &record, NULL), 0);
         make_newer(path, "\"format\":1");
-        assert_int_equal(add_timers_read(dir, &all), 0);
+        add_timers_read(dir, &all);
         assert_non_null(strstr(all.items->unreadable, "has format 9"));
         assert_false(add_timer_takes(all.items->schedule.on));
 }

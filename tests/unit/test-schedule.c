@@ -64,20 +64,20 @@ static void test_record(void **state) {
         dropin = format("%s/dhetcd-add@10.0.0.2.timer.d/50-schedule.conf", dir);
         assert_int_equal(read_file(dropin, 4096, false, &text, NULL), 0);
         assert_non_null(strstr(text, "\nOnCalendar=\nOnCalendar=Sat 02:00\n"));
-        assert_int_equal(add_timers_read(dir, &all), 0);
+        add_timers_read(dir, &all);
         assert_int_equal(all.n_items, 1);
         again = schedule_write(&all.items->schedule);
         assert_true(json_equal(again, schedule));
 
         assert_int_equal(write_file_durable(dropin, "# {", 3, 0644, (uid_t) -1, (gid_t) -1), 0);
-        assert_int_equal(add_timers_read(dir, &damaged), 0);
+        add_timers_read(dir, &damaged);
         assert_non_null(schedule_list_find(&damaged, "10.0.0.2"));
         assert_false(add_timer_takes(damaged.items->schedule.on));
 
         assert_int_equal(add_timer_remove(dir, "10.0.0.2", NULL), 0);
         assert_int_equal(add_timer_remove(dir, "10.0.0.2", NULL), 0);
         assert_int_equal(path_exists(dropin), 0);
-        assert_int_equal(add_timers_read(dir, &none), 0);
+        add_timers_read(dir, &none);
         assert_int_equal(none.n_items, 0);
         assert_int_equal(remove_tree(dir), 0);
 }
@@ -175,17 +175,17 @@ static void test_note(void **state) {
         assert_non_null(mkdtemp(dir));
         assert_int_equal(add_timer_write(dir, "10.0.0.2", &schedule, NULL), 0);
         assert_int_equal(add_timer_note(dir, "10.0.0.2", &(ScheduleTurn){ .on = "Sun", .job = "0123abcd" }, NULL), 0);
-        assert_int_equal(add_timers_read(dir, &other), 0);
+        add_timers_read(dir, &other);
         assert_false(schedule_is_spent(other.items));
         assert_true(other.items->since_usec > 0);
 
         assert_int_equal(add_timer_note(dir, "10.0.0.2", &(ScheduleTurn){ .on = FIXED, .job = "0123abcd" }, NULL), 0);
-        assert_int_equal(add_timers_read(dir, &own), 0);
+        add_timers_read(dir, &own);
         assert_true(schedule_is_spent(own.items));
 
         note = format("%s/dhetcd-add@10.0.0.2.timer.d/last.json", dir);
         assert_int_equal(write_file_durable(note, "{", 1, 0600, (uid_t) -1, (gid_t) -1), 0);
-        assert_int_equal(add_timers_read(dir, &damaged), 0);
+        add_timers_read(dir, &damaged);
         assert_non_null(strstr(damaged.items->unreadable, "last.json"));
         assert_string_equal(schedule_calendar(damaged.items), FIXED);
 

@@ -157,7 +157,7 @@ int root_client_endpoints(char ***ret, Error **reterr) {
                         r == -ENOENT
                                 ? advise_text("Start the job on a host that has it, usually a node with an etcd member")
                                 : NULL);
-        (void) endpoints_split(text, &endpoints);
+        endpoints_split(text, &endpoints);
         if (!endpoints)
                 return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
         *ret = TAKE_PTR(endpoints);

@@ -135,14 +135,14 @@ static bool lists_node(const Membership *m, char *const *urls, const Node *node)
         return false;
 }
 
-int membership_is_listed(const Membership *m, const char *endpoints) {
+bool membership_is_listed(const Membership *m, const char *endpoints) {
         _cleanup_strv_ char **urls = NULL;
 
-        (void) endpoints_split(endpoints, &urls);
+        endpoints_split(endpoints, &urls);
         for (size_t i = 0; i < m->n_nodes; i++)
                 if (!m->nodes[i].joins && lists_node(m, urls, m->nodes + i))
-                        return 1;
-        return 0;
+                        return true;
+        return false;
 }
 
 typedef struct Removal {
@@ -164,16 +164,13 @@ static bool is_gone(const char *url, const void *userdata) {
                port == CLIENT_PORT;
 }
 
-int membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator, char **ret) {
-        _cleanup_free_ char *edited = xstrdup(text);
+char *membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator) {
+        char *edited = xstrdup(text);
         _cleanup_strv_ char **urls = NULL;
         bool any_member = false, any_stays = false, any_unknown = false;
         Removal removal = { m, renew };
-        int r;
 
-        r = endpoints_split(text, &urls);
-        if (r < 0)
-                return r;
+        endpoints_split(text, &urls);
 
         for (size_t i = 0; i < m->n_nodes; i++)
                 any_member = any_member || !m->nodes[i].left;
@@ -195,9 +192,7 @@ int membership_edit_endpoints(const Membership *m, const char *text, bool renew,
         }
         if (any_stays || any_member)
                 endpoints_remove(edited, is_gone, &removal);
-
-        *ret = TAKE_PTR(edited);
-        return 0;
+        return edited;
 }
 
 /* ---- trust ---- */

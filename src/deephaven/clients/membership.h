@@ -30,14 +30,13 @@ void membership_done(Membership *m);
 /* Sets `ret` to the one address that a host name has. Returns false if it has none, or several. */
 bool name_has_one_address(const char *name, char ret[static ADDRESS_MAX]);
 
-/* Returns 1 if the text of an endpoints file lists a node that the job did not add, 0 if not. */
-int membership_is_listed(const Membership *m, const char *endpoints) _must_check_;
+/* Returns whether the text of an endpoints file lists a node that the job did not add. */
+bool membership_is_listed(const Membership *m, const char *endpoints);
 
 /* Appends the nodes that join and removes those that left. With `renew` the list may have missed earlier jobs: it gets
  * every member, and loses each https://ADDRESS:2379 that is no member's. A list that would become empty gets every
- * member too. `separator` is for a list that has none yet. */
-int membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator,
-                              char **ret) _must_check_;
+ * member too. `separator` is for a list that has none yet. Caller frees. */
+char *membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator);
 
 /* Adds to an edit what a file with these TrustRoles has to verify. */
 int membership_trust_edit(const Membership *m, unsigned roles, TrustEdit *e) _must_check_;

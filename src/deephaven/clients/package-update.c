@@ -31,12 +31,8 @@ static int set_text(PackageEntry *e, const char *text) {
 }
 
 static int update_endpoints(PackageEntry *e, const Membership *m) {
-        _cleanup_free_ char *text = NULL;
-        int r;
+        _cleanup_free_ char *text = membership_edit_endpoints(m, e->data, /* renew= */ true, "\n");
 
-        r = membership_edit_endpoints(m, e->data, /* renew= */ true, "\n", &text);
-        if (r < 0)
-                return r;
         return set_text(e, text);
 }
 

@@ -21,8 +21,7 @@ static bool runs_stored_schedule(const char *unit) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
         _cleanup_free_ char *node = node_name_of_unit(unit);
 
-        if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
-                return false;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         FOREACH_ITEM (entry, &all, items)
                 if (streq(entry->schedule.nodes[0], node))

@@ -13,11 +13,8 @@
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 
 int schedules_load(ScheduleList *ret) {
-        int r;
 
-        r = add_timers_read(ADD_TIMERS_DIR, ret);
-        if (r < 0)
-                return r;
+        add_timers_read(ADD_TIMERS_DIR, ret);
 
         return v0_complete_schedules(ret);
 }

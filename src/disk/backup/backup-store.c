@@ -185,7 +185,7 @@ static void mark_strays(StoredBackups *all) {
                            (own && b->about.cluster_id && !streq(own, b->about.cluster_id));
 }
 
-int backup_store_list(const BackupStore *s, StoredBackups *ret) {
+void backup_store_list(const BackupStore *s, StoredBackups *ret) {
         _cleanup_free_ char *jobs = format("%s/jobs", s->state_dir), *backups = format("%s/backups", s->state_dir);
         const char *const places[] = { jobs, backups, s->directory };
         _cleanup_json_ json_t *ids = json_object();
@@ -208,7 +208,6 @@ int backup_store_list(const BackupStore *s, StoredBackups *ret) {
                         ret->n_items++;
         qsort(ret->items, ret->n_items, sizeof(StoredBackup), compare_by_moment);
         mark_strays(ret);
-        return 0;
 }
 
 bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
@@ -219,8 +218,7 @@ bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
 
         if (backup_store_find(s, job, &pool, &b) < 0 || !backup_is_verified(&b.about))
                 return false;
-        if (backup_store_list(s, &all) < 0)
-                return true;
+        backup_store_list(s, &all);
         last = stored_backups_newest(&all, backup_is_verified);
         return !last || streq(last->about.job, job);
 }
@@ -366,8 +364,7 @@ static void remove_further_backups(const BackupStore *s) {
         _cleanup_(stored_backups_done) StoredBackups all = {};
         char address[256];
 
-        if (backup_store_list(s, &all) < 0)
-                return;
+        backup_store_list(s, &all);
 
         FOREACH_ITEM (b, &all, items) {
                 if (!job_id_is_valid(b->about.of_job) || job_has_file(s, b->about.of_job, "."))

@@ -84,9 +84,7 @@ int retention_apply(const BackupStore *s, const Retention *keep, Error **reterr)
         int r, result = 0, removed = 0;
         bool *expired;
 
-        r = backup_store_list(s, &all);
-        if (r < 0)
-                return r;
+        backup_store_list(s, &all);
 
         r = mark_held(&all, keep->held, reterr);
         if (r < 0)

@@ -72,7 +72,7 @@ static void add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
 
         add_name(m, node, h->facts.hostname ?: h->hostname);
 
-        (void) (endpoints_split(h->client_url ?: "", &urls) > 0); /* Invalid entries are left out. */
+        endpoints_split(h->client_url ?: "", &urls); /* Invalid entries are left out. */
 
         STRV_FOREACH (url, urls) {
                 char host[HOST_MAX];

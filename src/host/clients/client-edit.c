@@ -86,29 +86,23 @@ static int update_prepare(const Call *c, const ConfigureRequest *request, Update
 /* ---- one folder ---- */
 
 /* A folder is left alone if it has no endpoint, or if it is provably another cluster's: it lists no member, and its
- * cacert verifies none. Returns 1 for a folder of this cluster. */
-static int is_of_cluster(const Membership *m, const ClientFolder *f) {
+ * cacert verifies none. */
+static bool is_of_cluster(const Membership *m, const ClientFolder *f) {
         _cleanup_certificates_ Certificates trusted = {};
         _cleanup_strv_ char **urls = NULL;
         bool any_known = false;
-        int r;
 
-        if (!f->endpoints.text)
-                return 0;
-        r = endpoints_split(f->endpoints.text, &urls);
-        if (r < 0)
-                return r;
+        endpoints_split(f->endpoints.text ?: "", &urls);
         if (!urls)
-                return 0;
-        r = membership_is_listed(m, f->endpoints.text);
-        if (r != 0)
-                return r;
+                return false;
+        if (membership_is_listed(m, f->endpoints.text))
+                return true;
 
         for (size_t i = 0; i < f->n_cacerts; i++)
                 (void) (certificates_parse(f->cacerts[i].text, &trusted, NULL) < 0); /* then what was read so far */
         for (size_t i = 0; i < m->n_nodes; i++) {
                 if (certificates_find_anchor(&trusted, &m->nodes[i].tls.client.chain))
-                        return 1;
+                        return true;
                 any_known = any_known || m->nodes[i].tls.client.chain.n > 0;
         }
         return !any_known || trusted.n == 0;
@@ -127,22 +121,17 @@ static void folder_edit_done(FolderEdit *e) {
                 free(e->cacerts[i]);
 }
 
-static int edit_folder(const Update *u, const ClientFolder *f, FolderEdit *ret) {
-        int r;
+static void edit_folder(const Update *u, const ClientFolder *f, FolderEdit *ret) {
+        if (!is_of_cluster(&u->membership, f))
+                return;
 
-        r = is_of_cluster(&u->membership, f);
-        if (r <= 0)
-                return r;
-        r = membership_edit_endpoints(&u->membership, f->endpoints.text, u->renew, u->separator, &ret->endpoints);
-        if (r < 0)
-                return r;
+        ret->endpoints = membership_edit_endpoints(&u->membership, f->endpoints.text, u->renew, u->separator);
 
-        for (size_t i = 0; i < f->n_cacerts; i++) {
-                if (!f->cacerts[i].text)
-                        continue;
-                r = trust_edit_apply(&u->trust, f->cacerts[i].text, ret->cacerts + i, ret->changes + i, NULL);
-        }
-        return 0;
+        /* A file that does not parse was broken before, and stays as it is. */
+        for (size_t i = 0; i < f->n_cacerts; i++)
+                if (f->cacerts[i].text)
+                        (void) (trust_edit_apply(&u->trust, f->cacerts[i].text, ret->cacerts + i, ret->changes + i,
+                                                 NULL) < 0);
 }
 
 static int write_edited(const Call *c, const Update *u, const ClientFile *f, const char *text, Error **reterr) {
@@ -162,9 +151,7 @@ static int update_folder(const Call *c, const Update *u, const ClientFolder *f, 
         _cleanup_(folder_edit_done) FolderEdit edit = {};
         int r;
 
-        r = edit_folder(u, f, &edit);
-        if (r < 0)
-                return r;
+        edit_folder(u, f, &edit);
         for (size_t i = 0; i < f->n_cacerts; i++) {
                 if (!f->cacerts[i].copy && edit.changes[i].added == 0)
                         continue;
@@ -343,9 +330,7 @@ int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *reque
                 _cleanup_json_ json_t *files = json_object();
                 const ClientFolder *f = folders.items + i;
 
-                r = edit_folder(&u, f, &edit);
-                if (r < 0)
-                        return r;
+                edit_folder(&u, f, &edit);
                 /* jansson leaves out a text that is NULL, and a text or a name that is not UTF-8. */
                 (void) json_object_set_new(files, "endpoints", json_string(edit.endpoints ?: f->endpoints.text));
                 (void) json_object_set_new(files, "cacert", json_string(edit.cacerts[0] ?: f->cacerts[0].text));

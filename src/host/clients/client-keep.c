@@ -71,10 +71,7 @@ int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, Error **
                 return r;
 
         for (const ClientFolder *f = folders.items; f < folders.items + folders.n; f++) {
-                r = membership_is_listed(m, f->endpoints.text ?: "");
-                if (r < 0)
-                        return r;
-                if (r == 0) /* it is of another cluster, or of no use */
+                if (!membership_is_listed(m, f->endpoints.text ?: "")) /* it is of another cluster, or of no use */
                         continue;
                 r = keep_file(s, &f->endpoints, ret, reterr);
                 if (r < 0)

@@ -46,8 +46,8 @@ static char *find_unreadable(const Call *c) {
                                       config->peer.key_file,
                                       config->peer.trusted_ca_file };
         for (size_t i = 0; i < ELEMENTSOF(paths) && !list; i++)
-                if (paths[i] && unpacked_check_readable(paths[i], "/etc", etcd.uid, &list) < 0)
-                        return NULL;
+                if (paths[i])
+                        unpacked_check_readable(paths[i], "/etc", etcd.uid, &list);
         return list ? strv_join(list, "; ") : NULL;
 }
 

@@ -191,9 +191,7 @@ static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
         ScheduleFacts *list;
         int r;
 
-        r = add_timers_read(ADD_TIMERS_DIR, &all);
-        if (r < 0)
-                return r;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         r = admin_timers_append(bus, &all);
         if (r < 0)
@@ -227,11 +225,8 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         NightFacts *nights = pool_calloc(&facts->pool, 1, sizeof(NightFacts));
         _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         const StoredBackup *good, *verified, *night;
-        int r;
 
-        r = backup_store_list(BACKUP_STORE(config), all);
-        if (r < 0)
-                return r;
+        backup_store_list(BACKUP_STORE(config), all);
 
         good = stored_backups_newest(all, backup_is_good);
         if (good) {

@@ -32,11 +32,8 @@ int list_backups_run(const Call *c, json_t **ret, Error **reterr) {
         bool has_turn = night_turn_is_taken(); /* first, so that the backup of a turn that has ended is in the list */
         _cleanup_(stored_backups_done) StoredBackups all = {};
         _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
-        int r;
 
-        r = backup_store_list(BACKUP_STORE(config), &all);
-        if (r < 0)
-                return r;
+        backup_store_list(BACKUP_STORE(config), &all);
 
         all.has_turn = has_turn;
         FOREACH_ITEM (b, &all, items)

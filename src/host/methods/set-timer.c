@@ -198,11 +198,8 @@ static int remove_spent(const Call *c, const ScheduleList *all, char *const *nod
 /* A node may be in only one schedule. An earlier schedule is removed if its date has passed. */
 static int make_room(const Call *c, char *const *nodes, Error **reterr) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
-        int r;
 
-        r = add_timers_read(ADD_TIMERS_DIR, &all);
-        if (r < 0)
-                return r;
+        add_timers_read(ADD_TIMERS_DIR, &all);
 
         STRV_FOREACH (node, nodes) {
                 const ScheduleEntry *other = schedule_list_find(&all, *node);

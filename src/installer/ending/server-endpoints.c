@@ -45,7 +45,7 @@ static bool list_addresses(const CnfNodes *nodes, const char *endpoints, char **
         _cleanup_strv_ char **urls = NULL;
         bool complete = true;
 
-        (void) (endpoints_split(endpoints, &urls) > 0); /* Invalid entries are left out. */
+        endpoints_split(endpoints, &urls); /* Invalid entries are left out. */
 
         STRV_FOREACH (url, urls) {
                 char host[HOST_MAX], buffer[ADDRESS_MAX];

@@ -44,7 +44,7 @@ static void report_own_data(Work *w, const HostFacts *own) {
                     work_this_host(w)->name, work_this_host(w)->address,
                     (uint64_t) own->data_directory.used_bytes >> 20, own->unit.active_state ?: "in an unknown state");
 
-        (void) (backup_store_list(BACKUP_STORE(w->config), &stored) < 0);
+        backup_store_list(BACKUP_STORE(w->config), &stored);
         newest = stored_backups_newest(&stored, backup_is_good);
         if (newest)
                 restore_say(w, PLAN_FOUND, "The newest backup on this host is %s, from %s.", newest->about.job,

@@ -69,9 +69,7 @@ static int prove_apply(void *world, Error **reterr) {
         if (!name) {
                 const StoredBackup *newest;
 
-                r = backup_store_list(BACKUP_STORE(w->config), &stored);
-                if (r < 0)
-                        return r;
+                backup_store_list(BACKUP_STORE(w->config), &stored);
 
                 newest = stored_backups_newest(&stored, backup_is_good);
                 if (!newest)
