@@ -94,12 +94,13 @@ static char *find_installer(void) {
 static void print_next_command(const NextJob *j) {
         _cleanup_free_ char *configured = installer_dir_unless_older(installer_configured_dir()),
                             *installer = copy_or_null(configured) ?: installer_dir_unless_older(find_installer());
+        const char *dir = SHELL_QUOTED(installer ?: PLACEHOLDER);
 
         if (j->old && installer && !streq(j->old, *j->nodes))
                 fprintf(stderr,
                         "To replace the member that is down and run the installer, which may stop Deephaven, run:\n  "
                         "%sdhetcd replace --installer-dir=%s %s\n",
-                        j->sudo, SHELL_QUOTED(installer), j->words);
+                        j->sudo, dir, j->words);
         else if (j->old && j->bare)
                 fprintf(stderr, "For the commands that install it, run:\n  %sdhetcd plan replace %s\n", j->sudo,
                         j->words);
@@ -110,7 +111,7 @@ static void print_next_command(const NextJob *j) {
                         "Rehearse, and then schedule the addition with the installer, which may stop Deephaven:\n  "
                         "%sdhetcd rehearse --installer-dir=%s %s\n  %sdhetcd schedule --installer-dir=%s "
                         "%s " EXAMPLE_DATE "\n",
-                        j->sudo, installer ?: PLACEHOLDER, j->words, j->sudo, installer ?: PLACEHOLDER, j->words);
+                        j->sudo, dir, j->words, j->sudo, dir, j->words);
         else
                 fprintf(stderr,
                         "To schedule it (add --installer-dir= to run the Deephaven installer too), run:\n  %sdhetcd "
