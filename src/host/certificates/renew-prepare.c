@@ -384,7 +384,6 @@ static int list_losses(Renewal *renewal, Error **reterr) {
                         return r;
 
                 if (lost)
-
                         *losses++ = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
         }
 
