@@ -242,13 +242,16 @@ def reverted(s: Scene) -> None:
 
 @state(in_lives=False, strict=True)
 def removed_and_back(s: Scene) -> None:
-    """It was removed while it was off, and has booted since."""
+    """It was removed while it was off, and has booted since. The first member has heard from it."""
     member_off(s)
     s.members[0].exec(["dhetcd", "remove", "--yes", s.members[-1].address], timeout=300)
     s.lab.boot(s.members[-1].name)
     wait_until("the host has learned of its removal",
                lambda: s.sh("systemctl is-enabled dh-etcd || true", s.members[-1]).strip() == "disabled", 120, every=1)
     wait_until("it is unlocked", lambda: not s.members[-1].path("/var/lib/dhetcd/host/lock.json").exists(), 60)
+    history = s.members[0].path("/var/lib/dhetcd/history-state.json")
+    wait_until("the first member has heard from it",
+               lambda: history.exists() and json.loads(history.read_text()).get("heard"), 60)
 
 
 @state()
