@@ -75,7 +75,8 @@ class WholePage(Units, SiteCase):
         for node in (*NEW, "dh3"):
             entries = [e for e in self.audit(node) if e["DHETCD_JOB"] == job["job"]]
             messages = [e["MESSAGE"] for e in entries]
-            self.assertEqual(sorted(messages), sorted(set(messages)))
+            events = [(e["MESSAGE"], e.get("DHETCD_HASH_AFTER", "")) for e in entries]  # Two steps change cluster.cnf.
+            self.assertEqual(sorted(events), sorted(set(events)))
             self.assertEqual([text for text in messages if "requested by" in text], messages[:1])
             ends = {e["DHETCD_STEP"]: e for e in entries if e.get("DHETCD_PHASE") in ("done", "skipped")}
             self.assertEqual(list(ends), [step["step"] for step in job["steps"]])
