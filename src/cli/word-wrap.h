@@ -6,7 +6,8 @@
 
 #include <stddef.h>
 
-/* Returns the text with those spaces, for a terminal of this width. Quoted words get none between them. Caller frees. */
+/* Returns the text with those spaces, for a terminal of this width. Quoted words get none between them. Caller
+ * frees. */
 char *text_keep_words(const char *text, size_t width);
 
 /* Does that to all of standard output and standard error from now on, while they go to a terminal. */

@@ -25,6 +25,6 @@ int data_path_check_writable(const char *path, Error **reterr) _must_check_;
 /* The data directory that config.yaml names, where root has set aside a place for it. */
 int data_place_find_own(DataPlace *ret, Error **reterr) _must_check_;
 
-/* Adds the real paths of the existing directories that a lookup of `path` passes through, except "/". Those that contain
- * a symbolic link on the way are included. */
+/* Adds the real paths of the existing directories that a lookup of `path` passes through, except "/". Those that
+ * contain a symbolic link on the way are included. */
 void data_path_add_traversed(const char *path, char ***list);

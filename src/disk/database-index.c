@@ -56,7 +56,8 @@ typedef struct Database {
         int fd;
         uint64_t page_size, root, transaction;
 
-        /* The last block that was read. Without it, listing many leases would take longer than etcd's commit interval. */
+        /* The last block that was read. Without it, listing many leases would take longer than etcd's commit
+         * interval. */
         uint8_t block[4096];
         uint64_t block_offset;
         size_t block_size;

@@ -107,8 +107,8 @@ typedef struct EtcdHash {
         int64_t compact_revision, hash_revision, revision;
 } EtcdHash;
 
-/* Returns the URLs that a member advertises and its client port at its peer address, as one endpoint. Returns NULL if the
- * member has never started. */
+/* Returns the URLs that a member advertises and its client port at its peer address, as one endpoint. Returns NULL if
+ * the member has never started. */
 char *etcd_member_endpoint(const EtcdMember *m);
 
 /* `endpoint` is "https://HOST:PORT", or several of these, joined by commas, and with "#ID" the member that must answer

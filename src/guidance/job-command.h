@@ -13,7 +13,8 @@ typedef struct JobCommand {
         const char *on;     /* the time, for the verb "schedule" */
 } JobCommand;
 
-/* The command has every option that the verb accepts, except for an --until= whose deadline has passed. Caller frees. */
+/* The command has every option that the verb accepts, except for an --until= whose deadline has passed. Caller
+ * frees. */
 char *job_command(const JobCommand *command);
 
 /* As advise_on(), with job_command(). */

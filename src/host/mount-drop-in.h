@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The drop-in that makes dh-etcd.service wait for the file systems that hold its data. Without it, a disk that is mounted
- * late lets etcd start on the empty mount point, and a majority of such members forms a new cluster. */
+/* The drop-in that makes dh-etcd.service wait for the file systems that hold its data. Without it, a disk that is
+ * mounted late lets etcd start on the empty mount point, and a majority of such members forms a new cluster. */
 
 #include "method.h"
 

@@ -257,7 +257,8 @@ static inline const char *member_address(const ViewMember *m) {
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
 
-/* Advises repeating the job's request with one more option. A check serves several verbs, so it names only the option. */
+/* Advises repeating the job's request with one more option. A check serves several verbs, so it names only the
+ * option. */
 Advice *view_advise_option(const View *v, const char *option, const char *purpose) _must_check_;
 
 /* Returns whether this host knows that its member has left the cluster. */

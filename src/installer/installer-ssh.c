@@ -327,8 +327,9 @@ static void await_login(void *item) {
                 awaited->result = explain_hanging_login(l, "true", CAUSE(why, r), &awaited->why);
 }
 
-/* Calls the function for all nodes at once, because Deephaven may be down and a wait must not grow with their number. It
- * is unknown whether the installer logs in to its own host, so that one is left out. Returns the number of logins. */
+/* Calls the function for all nodes at once, because Deephaven may be down and a wait must not grow with their number.
+ * It is unknown whether the installer logs in to its own host, so that one is left out. Returns the number of
+ * logins. */
 static size_t for_each_login(Work *w, const Installer *i, const CnfNodes *nodes, void (*function)(void *item),
                              AwaitedLogin **ret) {
         AwaitedLogin *logins = xcalloc(nodes->n + 1, sizeof(AwaitedLogin));

@@ -6,8 +6,8 @@
 #include "folder.h"
 #include "state.h"
 
-/* The etcd nodes of the file must be the members that a job leaves, which check_cnf_fits() verifies. Any change of them is
- * therefore the edit of this job or of an earlier one. */
+/* The etcd nodes of the file must be the members that a job leaves, which check_cnf_fits() verifies. Any change of them
+ * is therefore the edit of this job or of an earlier one. */
 static bool is_edit_of_job(const Work *w, const CnfChange *change) {
         if (!w->request->kind->adds)
                 return false;

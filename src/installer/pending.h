@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The pending changes are the settings in which the cluster.cnf that the installer gets differs from the installed one. */
+/* The pending changes are the settings in which the cluster.cnf that the installer gets differs from the installed
+ * one. */
 
 #include "deephaven/cnf/cnf-changes.h"
 #include "engine/work.h"

@@ -3,5 +3,6 @@
 
 #include <systemd/sd-bus.h>
 
-/* Returns the versions of this host's distribution, kernel, systemd and Deephaven as one line, for bug reports. Caller frees. */
+/* Returns the versions of this host's distribution, kernel, systemd and Deephaven as one line, for bug reports. Caller
+ * frees. */
 char *system_versions(sd_bus *bus);

@@ -1197,7 +1197,7 @@ static char *messages_of(const char *id, Moment moment, const Change set[static 
 /* clang-format off */
 #define SYNCS(host, msec) { "hosts." #host ".survey.syncs", "{'count':5,'usec':" #msec "000}" }
 #define DATA(state) { NEW "identity", "{'cluster_id':193,'member_id':163}" }, { NEW "unit", state },                   \
-        { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000,"                              \
+        { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000,"                            \
                                   "'identity':{'cluster_id':193,'member_id':163}}}" }
 #define SCHEDULE(state) { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'" state "','date':'Sat'}]}" }
 /* clang-format on */

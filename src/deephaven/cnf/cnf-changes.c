@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The settings of a file are kept as a JSON object with one section for each node, and the section GENERAL for the other
- * keys. A section maps names to values, which need not be UTF-8. */
+/* The settings of a file are kept as a JSON object with one section for each node, and the section GENERAL for the
+ * other keys. A section maps names to values, which need not be UTF-8. */
 
 #include "cnf-changes.h"
 

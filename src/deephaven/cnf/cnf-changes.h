@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Compares the settings of two versions of cluster.cnf. Comments, order, quotes and the generated part do not count, and
- * nodes are identified by their names rather than their numbers. */
+/* Compares the settings of two versions of cluster.cnf. Comments, order, quotes and the generated part do not count,
+ * and nodes are identified by their names rather than their numbers. */
 
 #include "basic/names.h"
 #include "cluster-cnf.h"
 #include "protocol/probe.h"
 
-/* The random key of the digests that a schedule stores in place of values. dhetcdd creates it, and only root can read it,
- * so nobody else can test a guessed password against a digest. */
+/* The random key of the digests that a schedule stores in place of values. dhetcdd creates it, and only root can read
+ * it, so nobody else can test a guessed password against a digest. */
 #define CNF_RECORD_KEY DHETCD_STATE_DIR "/schedule.key"
 #define CNF_RECORD_KEY_SIZE 32U
 

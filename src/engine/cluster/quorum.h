@@ -10,8 +10,8 @@
 bool quorum_peer_answers(Work *w, const char *peer_url);
 int quorum_watch(Work *w, View *v) _must_check_;
 
-/* Returns whether a peer port answers for three seconds in a row. An etcd that crashes after every start opens its ports
- * for a moment each time. */
+/* Returns whether a peer port answers for three seconds in a row. An etcd that crashes after every start opens its
+ * ports for a moment each time. */
 bool quorum_peer_keeps_answering(Work *w, const char *peer_url);
 
 /* Returns advice for a stuck transaction: what to run if quorum is lost or an alarm blocks writes, else which voter

@@ -98,7 +98,8 @@ struct Examiner {
 };
 
 /* Adds a finding about a host (NULL: the cluster), and returns it. `subject` (may be NULL) tells it from the check's
- * other findings about that host. The functions below do nothing for a NULL finding. The formats are those of error_new(). Advice that is passed to finding_command() is shown as a shell comment. */
+ * other findings about that host. The functions below do nothing for a NULL finding. The formats are those of
+ * error_new(). Advice that is passed to finding_command() is shown as a shell comment. */
 #define finding_add(e, host, subject, ...) finding_take(e, host, subject, error_new(__VA_ARGS__))
 #define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
 #define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))

@@ -153,9 +153,9 @@ static bool removals_are_known(const View *v) {
         return false;
 }
 
-/* etcd records the ID of every member that it has removed. If the cluster has no trace of one of its own members, it has
- * gone back to a state from before that member joined. A rescue or an abandonment may give up a member that the cluster
- * does not know, which the host's history then shows. */
+/* etcd records the ID of every member that it has removed. If the cluster has no trace of one of its own members, it
+ * has gone back to a state from before that member joined. A rescue or an abandonment may give up a member that the
+ * cluster does not know, which the host's history then shows. */
 bool host_may_have_newer_data(const View *v, const ViewHost *h) {
         MemberIdentity data = find_data(v, h).identity;
 

@@ -190,8 +190,8 @@ static int refuse_former_members(const Work *w, Error **reterr) {
 
 /* ---- the member that leaves ---- */
 
-/* Returns why cluster.cnf would refuse an addition instead of the replacement, or NULL. The file may still list a member
- * that was removed earlier. */
+/* Returns why cluster.cnf would refuse an addition instead of the replacement, or NULL. The file may still list a
+ * member that was removed earlier. */
 static Error *find_cnf_obstacle(Work *w) {
         _cleanup_(installer_done) Installer i = {};
         _cleanup_free_ Error *why = NULL;
