@@ -14,7 +14,7 @@
 #define HOST_MAX 254U   /* a name, or an address */
 
 static inline bool streq(const char *a, const char *b) {
-        return a == b || (a && b && strcmp(a, b) == 0);
+        return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
 static inline bool starts_with(const char *text, const char *prefix) {
