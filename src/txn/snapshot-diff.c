@@ -75,20 +75,6 @@ static const char *diff_contents(Diff *d, const TreeEntry *a, const TreeEntry *b
 
 /* ---- differences ---- */
 
-static bool is_there(const TreeEntry *e) {
-        return e && (S_ISREG(e->st.st_mode) || S_ISLNK(e->st.st_mode));
-}
-
-/* NULL: nothing that is worth a line. */
-static const char *what_differs(const TreeEntry *a, const TreeEntry *b) {
-        const char *what;
-
-        if (!is_there(a) || !is_there(b))
-                return is_there(b) ? "new" : is_there(a) ? "removed" : NULL;
-        what = tree_difference(a, b);
-        return streq(what, TREE_TIME_DIFFERS) ? NULL : what;
-}
-
 static int append_change(json_t *list, const FileChange *change) {
         return json_array_append_new(list, record_write(file_change_type(), change)) < 0 ? -EILSEQ : 0;
 }
@@ -110,7 +96,7 @@ static int add_diff_entry(Diff *d, const char *path, const char *what, const cha
 }
 
 static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
-        const char *what = what_differs(a, b);
+        const char *what = tree_file_change(a, b);
 
         if (!what || ++d->paths > PATHS_MAX)
                 return 0;
@@ -139,44 +125,6 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
                         return -EILSEQ;
         }
         *ret = TAKE_PTR(list);
-        return 0;
-}
-
-/* ---- the observer ---- */
-
-static SnapshotObserver observer;
-static void *observer_data;
-
-void snapshot_set_observer(SnapshotObserver function, void *userdata) {
-        observer = function;
-        observer_data = userdata;
-}
-
-void snapshot_report_change(const char *path, const TreeEntry *from, const TreeEntry *to, bool undo) {
-        if (!observer || !what_differs(from, to))
-                return;
-
-        observer(path, is_there(from) ? from->content : NULL, is_there(to) ? to->content : NULL, undo, observer_data);
-}
-
-int snapshot_report_made(const char *path, Error **reterr) {
-        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        _cleanup_(tree_freep) Tree *before = NULL, *after = NULL;
-        _cleanup_strv_ char **roots = NULL;
-        size_t at[2] = { 0, 0 };
-        const TreeEntry *a, *b;
-        int r;
-
-        r = snapshot_load(path, &before, NULL, reterr);
-        if (r < 0)
-                return r;
-        r = snapshot_load(made, &after, &roots, reterr);
-        if (r < 0)
-                return r;
-
-        while (tree_next(before, after, at, &a, &b))
-                if (strv_covers(roots, (a ?: b)->path))
-                        snapshot_report_change((a ?: b)->path, a, b, /* undo= */ false);
         return 0;
 }
 
@@ -230,7 +178,7 @@ int snapshot_add_changed(const char *path, char ***paths, Error **reterr) {
         while (strv_length(*paths) < SENTENCES_MAX && tree_next(then, now, at, &a, &b)) {
                 _cleanup_free_ char *shown = NULL;
 
-                if (!what_differs(a, b) || strv_contains(*paths, (a ?: b)->path))
+                if (!tree_file_change(a, b) || strv_contains(*paths, (a ?: b)->path))
                         continue;
 
                 shown = text_limit((a ?: b)->path, PATH_MAX, /* printable= */ true);

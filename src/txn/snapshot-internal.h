@@ -8,9 +8,6 @@
 /* Tells the observer of one change, unless it concerns only a directory or a time. Either entry may be NULL. */
 void snapshot_report_change(const char *path, const TreeEntry *from, const TreeEntry *to, bool undo);
 
-/* Tells the observer how SNAPSHOT.made differs from the snapshot. */
-int snapshot_report_made(const char *path, Error **reterr) _must_check_;
-
 /* Loads the entries of a snapshot. *ret_roots (may be NULL) is a string vector. A content that is damaged is noticed
  * where it is copied: it has not the digest that the entry says. */
 int snapshot_load(const char *path, Tree **ret, char ***ret_roots, Error **reterr) _must_check_;

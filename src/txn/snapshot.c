@@ -17,6 +17,46 @@
 #define INFO "info"
 #define INFO_SIZE_MAX (4U * 1024U * 1024U)
 
+/* ---- the observer ---- */
+
+static SnapshotObserver observer;
+static void *observer_data;
+
+void snapshot_set_observer(SnapshotObserver function, void *userdata) {
+        observer = function;
+        observer_data = userdata;
+}
+
+void snapshot_report_change(const char *path, const TreeEntry *from, const TreeEntry *to, bool undo) {
+        if (!observer || !tree_file_change(from, to))
+                return;
+
+        observer(path, tree_is_file_or_link(from) ? from->content : NULL, tree_is_file_or_link(to) ? to->content : NULL,
+                 undo, observer_data);
+}
+
+/* Tells the observer how SNAPSHOT.made differs from the snapshot. */
+static int report_made(const char *path, Error **reterr) {
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
+        _cleanup_(tree_freep) Tree *before = NULL, *after = NULL;
+        _cleanup_strv_ char **roots = NULL;
+        size_t at[2] = { 0, 0 };
+        const TreeEntry *a, *b;
+        int r;
+
+        r = snapshot_load(path, &before, NULL, reterr);
+        if (r < 0)
+                return r;
+        r = snapshot_load(made, &after, &roots, reterr);
+        if (r < 0)
+                return r;
+
+        while (tree_next(before, after, at, &a, &b))
+                if (strv_covers(roots, (a ?: b)->path))
+                        snapshot_report_change((a ?: b)->path, a, b, /* undo= */ false);
+        return 0;
+}
+
 /* ---- info ---- */
 
 typedef struct SnapshotInfo {
@@ -257,7 +297,7 @@ static int store_made(const char *path, const char *at, char *const *roots, cons
                 return r;
 
         /* The roots were changed in place, so snapshot_change() will not report these files. */
-        r = snapshot_report_made(path, reterr);
+        r = report_made(path, reterr);
         return r < 0 ? r : 1;
 }
 

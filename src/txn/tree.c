@@ -463,3 +463,15 @@ int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **r
 int tree_list(const char *at, char *const *roots, Tree **ret, Error **reterr) {
         return read_tree(at, roots, /* copy= */ NULL, /* contents= */ false, ret, reterr);
 }
+
+const char *tree_file_change(const TreeEntry *a, const TreeEntry *b) {
+        const char *what;
+
+        if (!tree_is_file_or_link(a))
+                return tree_is_file_or_link(b) ? "new" : NULL;
+        if (!tree_is_file_or_link(b))
+                return "removed";
+
+        what = tree_difference(a, b);
+        return streq(what, TREE_TIME_DIFFERS) ? NULL : what;
+}

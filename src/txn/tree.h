@@ -68,4 +68,11 @@ static inline bool tree_is_there(const TreeEntry *e) {
 
 /* What differs between two entries that are there, as a string constant; NULL where nothing does. */
 const char *tree_difference(const TreeEntry *a, const TreeEntry *b);
+
+static inline bool tree_is_file_or_link(const TreeEntry *e) {
+        return e && (S_ISREG(e->st.st_mode) || S_ISLNK(e->st.st_mode));
+}
+
+/* Describes how a file or link has changed. Returns NULL for directories, and if only a time differs. */
+const char *tree_file_change(const TreeEntry *a, const TreeEntry *b);
 #define TREE_TIME_DIFFERS "modification time"
