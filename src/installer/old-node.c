@@ -4,9 +4,9 @@
 
 #include "basic/advice.h"
 #include "engine/hosts.h"
+#include "folder.h"
 #include "guidance/job-command.h"
 #include "inspect/cnf-match.h"
-#include "installer-ssh.h"
 #include "state.h"
 
 static const CnfNode *find_old_node(const Work *w, const CnfNodes *nodes) {
@@ -175,16 +175,23 @@ static char *command_to_restore_roles(const Work *w, bool is_member) {
         return format("%s && dhetcd cnf remove --installer-dir=%s %s", add, SHELL_QUOTED(installer_dir(w)), old);
 }
 
+static bool cnf_lists_node(Work *w, const char *name) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_(installer_done) Installer i = {};
+
+        return folder_inspect(installer_dir(w), /* need_jar= */ false, &i, NULL) >= 0 &&
+               cluster_cnf_nodes(i.cnf, &cnf_system_resolver, &nodes) >= 0 && cnf_nodes_find(nodes, name);
+}
+
 int old_node_note_lost_roles(Work *w, char *const *members) {
         const InstallNotes notes = NOTES(w, install_notes);
-        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_free_ char *roles = NULL, *text = NULL, *command = NULL;
 
         if (!notes.lost_roles || !NOTES(w, job_notes).edited_cnf)
                 return 0;
 
         /* The job may have restored the file. */
-        if (install_list_nodes(w, &nodes, /* reterr= */ NULL) >= 0 && cnf_nodes_find(nodes, notes.old_node))
+        if (cnf_lists_node(w, notes.old_node))
                 return 0;
 
         roles = strv_join(notes.lost_roles, ", ");
