@@ -344,7 +344,6 @@ void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
-                _cleanup_free_ char *subject = schedule_subject(s->nodes, s->old);
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
