@@ -36,8 +36,6 @@ static void try_login(void *item) {
         LoginTrial *t = item;
 
         client = host_client_new(t->address, /* local= */ false, t->ssh, /* cancel_fd= */ -1);
-        return;
-
         t->error = host_describe(client, CALL_TIMEOUT, &t->facts, &t->why);
         t->connect_failed = host_client_connect_failed(client);
 }
