@@ -23,5 +23,5 @@ int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, 
 /* Removes a schedule, keeping the operator's own drop-ins. Returns 0 also if there is none. */
 int add_timer_remove(const char *dir, const char *node, Error **reterr) _must_check_;
 
-/* Reads all schedules, the unreadable ones too. The caller frees *ret also after a failure. */
+/* Reads all schedules, the unreadable ones too. */
 void add_timers_read(const char *dir, ScheduleList *ret);

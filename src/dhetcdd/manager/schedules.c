@@ -13,9 +13,7 @@
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 
 int schedules_load(ScheduleList *ret) {
-
         add_timers_read(ADD_TIMERS_DIR, ret);
-
         return v0_complete_schedules(ret);
 }
 

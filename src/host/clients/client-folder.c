@@ -83,19 +83,17 @@ static void reader_done(Reader *reader) {
 
 static void read_client_file(const Reader *reader, const char *folder, const char *name, size_t max, ClientFile *f) {
         size_t size = 0;
-        int r = 0;
+        int r;
 
         f->path = format("%s/%s/%s", DH_CLIENT_DIR, folder, name);
-        if (reader->stage)
-                r = find_target(reader->stage, reader->of_member, f->path, &f->copy, &f->why);
-        if (r == -ENOENT)
+        if (reader->stage && find_target(reader->stage, reader->of_member, f->path, &f->copy, &f->why) == -ENOENT)
                 return;
 
         if (f->copy)
                 r = read_file(f->copy, max, /* follow= */ false, &f->text, &size);
         else
                 r = untrusted_path_read(f->path, max, &f->text, &size, NULL);
-        if (f->text && strlen(f->text) != size)
+        if (r >= 0 && strlen(f->text) != size)
                 free(TAKE_PTR(f->text));
 }
 
