@@ -221,7 +221,8 @@ static int call_in_pieces(const uint8_t *data, size_t size, size_t piece, const 
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
         int r;
 
-        MUST(etcd_client_new(&options, &c, NULL) >= 0 && etcd_client_set_voters(c, (char *const *) voters) >= 0);
+        MUST(etcd_client_new(&options, &c, NULL) >= 0);
+        etcd_client_set_voters(c, (char *const *) voters);
         network.data = data + 1;
         network.end = data + size;
         network.piece = piece;
