@@ -82,6 +82,13 @@ class Schedule(LabCase):
                 ([address(1), "--on", NEVER], REFUSED, "own")):
             with self.subTest(argv=argv):
                 self.assertIn(says, self.schedule(*argv, expect=code))
+        # The date cannot be calculated, because systemd-analyze is not executable.
+        dh1 = self.lab.host("dh1")
+        dh1.exec(["chmod", "a-x", "/usr/bin/systemd-analyze"])
+        try:
+            self.assertIn("Permission denied", self.schedule(address(2), "--on", NEVER, "--no-check", expect=REFUSED))
+        finally:
+            dh1.exec(["chmod", "a+x", "/usr/bin/systemd-analyze"])
         # What no command line of ours would send: systemd finds no date, and nothing of it is left.
         for on in ("whenever", "1999-01-01", "Sat\nPersistent=true", "%H"):
             with self.subTest(on=on):
