@@ -255,9 +255,9 @@ These options apply to *recover*.
 	With any verb that requests a job, print its ID and exit without waiting.
 
 *--yes*
-	With *setup*, *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore*, *abandon* and *rollback*,
-	do not ask for confirmation. With *trust*, accept whichever keys the host offers, which is safe only if
-	nobody can intercept the connection.
+	With *setup*, *remove*, *replace*, *schedule replace*, *defrag*, *prune-data*, *renew*, *restore*,
+	*abandon* and *rollback*, do not ask for confirmation. With *trust*, accept whichever keys the host
+	offers, which is safe only if nobody can intercept the connection.
 
 *--force*
 	Override a safety check:
@@ -266,7 +266,7 @@ These options apply to *recover*.
 	- *defrag* includes members that would gain little space.
 	- *renew* also replaces certificates from another issuer, whose CA remains trusted.
 	- *renew* and *restore* proceed although a client directory or a peer fails in the trial.
-	- *remove* and *replace* proceed although running processes would lose access to etcd.
+	- *remove*, *replace* and *schedule replace* proceed although running processes would lose access to etcd.
 
 *--all*
 	With *recover*, exchange the history with the other hosts, and retry all unfinished jobs. With
