@@ -94,13 +94,13 @@ static char *find_installer(void) {
 static void print_next_command(const NextJob *j) {
         _cleanup_free_ char *configured = installer_dir_unless_older(installer_configured_dir()),
                             *installer = copy_or_null(configured) ?: installer_dir_unless_older(find_installer());
-        const char *dir = SHELL_QUOTED(installer ?: PLACEHOLDER);
+        const char *dir = installer ? shell_word(installer, SHELL_QUOTED(installer)) : PLACEHOLDER;
 
         if (j->old && installer && !streq(j->old, *j->nodes))
                 fprintf(stderr,
                         "To replace the member that is down and run the installer, which may stop Deephaven, run:\n  "
                         "%sdhetcd replace --installer-dir=%s %s\n",
-                        j->sudo, dir, j->words);
+                        j->sudo, SHELL_QUOTED(installer), j->words);
         else if (j->old && j->bare)
                 fprintf(stderr, "For the commands that install it, run:\n  %sdhetcd plan replace %s\n", j->sudo,
                         j->words);
