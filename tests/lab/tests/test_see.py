@@ -454,7 +454,8 @@ class See(LabCase):
         told = self.lab.exec("dh1", ["journalctl", "-q", "-o", "json", f"DHETCD_JOB={self.newest()}"]).stdout
         entries = [e for e in map(json.loads, told.splitlines()) if e["MESSAGE"] != "forged"]  # by the test before
         messages = [e["MESSAGE"] for e in entries]
-        self.assertLessEqual(len(messages), 56, "\n".join(messages))
+        progress = [e["MESSAGE"] for e in entries if "DHETCD_FILE" not in e]  # Each changed file has its own entry.
+        self.assertLessEqual(len(progress), 56, "\n".join(progress))
         self.assertEqual(sorted(set(messages)), sorted(messages))
         ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.*: done \(\d\S+\)|skipped: .*)$", "\n".join(messages), re.M)
         self.assertEqual(ends, [str(n) for n in range(1, 16)])
