@@ -60,9 +60,6 @@ int configure_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (changed > 0)
-                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%i configuration file%s of this host changed", changed,
-                           changed == 1 ? "" : "s");
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed > 0 });
         return *ret ? 0 : -EILSEQ;
 }
