@@ -251,7 +251,7 @@ class Doctor(DoctorCase):
             self.start_wrongly(initial_cluster=listed)  # rightly, and nobody promotes it
             self.wait("the learner answers", lambda: "learner-left" in self.examine(), 30)
             found = self.wrong("learner-left", host=address(3))
-            self.assertIn(f"member promote {member}", found["learner-left"]["command"])
+            self.assertIn(f"member remove {member}", found["learner-left"]["command"])
         finally:
             self.lab.etcdctl("dh1", "member", "remove", member)
             self.lab.set_switch("dh3", data_dir="parent")
