@@ -22,7 +22,7 @@ ARGUMENTS = {
     "Schedule": ["1", address(2), "0", "0", NEVER, ""],
     **dict.fromkeys(("Unschedule", "AddScheduled"), [address(4)]), "RollbackJob": ["JOB", "false"],
     **dict.fromkeys(("CancelJob", "StopJob", "TakeOver", "GetJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
-    "Resolve": ["dh2", "false"],
+    "Resolve": ["dh2", "false"], "RollbackJobWithReason": ["JOB", "false", "a test"],
 }
 
 
