@@ -123,7 +123,8 @@ class LeftToDo(SiteCase):
     def test_2_remove_add_rollback(self):
         self.ends("cnf", "remove", f"--installer-dir={DIR}", "dh4")  # it stays a query node
         self.ends("install", f"--installer-dir={DIR}")
-        self.assertFalse(self.newest("show")["next_steps"])
+        # This site has no monit, so the job cannot tell whether Deephaven is running.
+        self.assertEqual({step["id"] for step in self.newest("show")["next_steps"]}, {"check-services"})
 
         said = self.ends("remove", "--yes", address(3))
         self.assertNotIn("incomplete", said)
