@@ -130,7 +130,7 @@ class LeftToDo(SiteCase):
         self.assertNotIn("incomplete", said)
         self.assertIn(address(3), self.newest("show")["changes"])
         left = self.do_what_is_left(said, "cnf-remove", "installer", "restart")
-        self.assertIn(address(4), left[2]["text"])
+        self.assertIn(address(4), left[1]["text"])
 
         self.ends("cnf", "add", f"--installer-dir={DIR}", "dh3")  # as if nobody had removed it
         said = self.ends("install", f"--installer-dir={DIR}", expect=REFUSED)
