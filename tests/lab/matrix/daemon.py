@@ -24,7 +24,7 @@ ELSEWHERE = ("host.Examine.", "host.SetTimer.", "host.Compare.", "host.Recall.",
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
              "host.DeliverBackup.", "host.TryUnpack.", "host.TryMember.", "host.PruneData.",
-             "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.",
+             "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.", "host.ReadDatabase.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
