@@ -173,15 +173,10 @@ int package_inspect(const char *path, PackageInfo **ret, Error **reterr) {
         return 0;
 }
 
-int package_store(const char *path, const PackageArchive *p, Error **reterr) {
+static int store_packed(const char *path, const PackageArchive *p, const char *packed, size_t size, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *again = NULL;
-        _cleanup_free_ char *packed = NULL;
-        size_t size;
         int r;
 
-        r = package_archive_write(p, &packed, &size, reterr);
-        if (r < 0)
-                return r;
         r = package_archive_read(packed, size, &again, reterr);
         if (r < 0)
                 return r;
@@ -190,6 +185,20 @@ int package_store(const char *path, const PackageArchive *p, Error **reterr) {
 
         r = replace_file_durable(path, packed, size);
         return r < 0 ? fail(reterr, r, "it cannot be replaced: %s", strerror(-r)) : 0;
+}
+
+int package_store(const char *path, const PackageArchive *p, Error **reterr) {
+        _cleanup_free_ char *packed = NULL;
+        size_t size;
+        int r;
+
+        r = package_archive_write(p, &packed, &size, reterr);
+        if (r < 0)
+                return r;
+
+        r = store_packed(path, p, packed, size, reterr);
+        explicit_bzero(packed, size);
+        return r;
 }
 
 int package_merge(const char *path, const char *client_dir, const Membership *m, Error **reterr) {
