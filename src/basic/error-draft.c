@@ -141,6 +141,10 @@ void draft_add_error(ErrorDraft *d, const Error *from) {
         draft_add_details(d, from);
 }
 
+static bool ends_with_stop(const char *text) {
+        return *text && text[strlen(text) - 1] == '.';
+}
+
 static char *join_parts(const ErrorDraft *d) {
         MemStream stream;
         FILE *f = memstream_open(&stream);
@@ -150,8 +154,12 @@ static char *join_parts(const ErrorDraft *d) {
         for (size_t i = 0; i < d->n_hints; i++) {
                 _cleanup_free_ char *hint = hint_to_string(d->hints + i);
 
+                /* The message of another program may already end with a full stop. */
+                bool has_stop = i == 0 && d->n_reasons > 0 && ends_with_stop(d->reasons[d->n_reasons - 1].text);
+                const char *separator = has_stop ? " " : ". ";
+
                 if (*hint)
-                        fprintf(f, "%s%s", ftell(f) > 0 ? ". " : "", hint);
+                        fprintf(f, "%s%s", ftell(f) > 0 ? separator : "", hint);
         }
 
         return memstream_finish(&stream);

@@ -36,6 +36,14 @@ static void test_arguments_of_a_command_are_quoted(void **state) {
         }
 }
 
+static void test_full_stop_is_not_doubled(void **state) {
+        _cleanup_free_ Error *with = error_new("ssh: %s", "It failed.", advise_text("Try again"));
+        _cleanup_free_ Error *without = error_new("ssh: %s", "It failed", advise_text("Try again"));
+
+        assert_string_equal(with->text, "ssh: It failed. Try again");
+        assert_string_equal(without->text, with->text);
+}
+
 static void test_path_is_one_word(void **state) {
         char long_path[SHELL_QUOTED_SIZE] = "";
 
@@ -154,6 +162,7 @@ static void test_data_is_bounded(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_arguments_of_a_command_are_quoted),
+                cmocka_unit_test(test_full_stop_is_not_doubled),
                 cmocka_unit_test(test_path_is_one_word),
                 cmocka_unit_test(test_commands_survive_prefixes),
                 cmocka_unit_test(test_other_arguments_are_as_for_printf),
