@@ -157,6 +157,19 @@ static int search_certificates(Candidate *c, const char *text, Error **reterr) {
         return 0;
 }
 
+static int search_text(Candidate *c, const char *text, size_t size, Error **reterr) {
+        _cleanup_(BIO_free_allp) BIO *bio = NULL;
+        int r;
+
+        r = search_certificates(c, text, reterr);
+        if (r < 0)
+                return r;
+
+        bio = check_alloc(BIO_new_mem_buf(text, (int) size));
+        c->key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
+        return 0;
+}
+
 static int search_file(Search *s, const char *path, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         Candidate *c = &s->items[s->n];
@@ -170,14 +183,9 @@ static int search_file(Search *s, const char *path, Error **reterr) {
         if (r < 0)
                 return 0; /* a directory, too large, or unreadable: skip it */
 
-        r = search_certificates(c, text, reterr);
-        if (r >= 0) {
-                _cleanup_(BIO_free_allp) BIO *bio = check_alloc(BIO_new_mem_buf(text, (int) size));
-
-                c->key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
-        }
+        r = search_text(c, text, size, reterr);
         explicit_bzero(text, size);
-        return r < 0 ? r : 0;
+        return r;
 }
 
 static int search_directory(Search *s, const char *dir, Error **reterr) {

@@ -84,8 +84,12 @@ static int unloaded_job(const char *id, JobView *ret) {
                 return v0_job_view(DHETCD_JOBS_DIR, id, ret);
 
         r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
-        if (r >= 0)
-                r = fail(&why, -ENODATA, "its record is not loaded yet", advise("Run", "systemctl restart dhetcdd"));
+        if (r < 0) {
+                job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+                return 0;
+        }
+
+        r = fail(&why, -ENODATA, "its record is not loaded yet", advise("Run", "systemctl restart dhetcdd"));
         job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
         return 0;
 }

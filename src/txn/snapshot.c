@@ -298,7 +298,9 @@ static int store_made(const char *path, const char *at, char *const *roots, cons
 
         /* The roots were changed in place, so snapshot_change() will not report these files. */
         r = report_made(path, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+        return 1;
 }
 
 int snapshot_take_copy(const char *path, const char *at, char *const *roots, Error **reterr) {

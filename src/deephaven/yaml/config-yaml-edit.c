@@ -284,8 +284,13 @@ static int add_member(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         size_t at = last ? skip_blank(t, last->end) : d->start;
         bool comma = last && t->data[at] == ',';
 
-        text = format("%s%s: %s%s", comma ? " " : last ? ", " : "", key, value, comma ? "," : "");
-        at = comma ? at + 1 : last ? last->end : at;
+        if (comma) {
+                text = format(" %s: %s,", key, value);
+                return splice(t, at + 1, at + 1, text);
+        }
+
+        text = format("%s%s: %s", last ? ", " : "", key, value);
+        at = last ? last->end : at;
         return splice(t, at, at, text);
 }
 

@@ -93,7 +93,10 @@ static void read_client_file(const Reader *reader, const char *folder, const cha
                 r = read_file(f->copy, max, /* follow= */ false, &f->text, &size);
         else
                 r = untrusted_path_read(f->path, max, &f->text, &size, NULL);
-        if (r >= 0 && strlen(f->text) != size)
+        if (r < 0)
+                return;
+
+        if (strlen(f->text) != size)
                 free(TAKE_PTR(f->text));
 }
 

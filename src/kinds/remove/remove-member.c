@@ -99,17 +99,25 @@ static int retire_and_update(Work *w, Host *h, Error **reterr) {
         return finish_clients(w, h, reterr);
 }
 
+static int lock_and_retire(Work *w, Host *h, Error **reterr) {
+        int r;
+
+        r = lock_for_job(w, h, (LockRequest){}, reterr);
+        if (r < 0)
+                return r;
+
+        r = retire_and_update(w, h, reterr);
+        RET_GATHER(r, host_unlock(h->client, w->job, /* outcome= */ NULL, CALL_TIMEOUT, NULL));
+        return r;
+}
+
 /* The job has not locked or checked this host, because whatever has killed its etcd must not block the replacement.
  * For the same reason, a failure here is only a warning. */
 static int retire_dead_member(Work *w, Host *h) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = lock_for_job(w, h, (LockRequest){}, &why);
-        if (r >= 0) {
-                r = retire_and_update(w, h, &why);
-                RET_GATHER(r, host_unlock(h->client, w->job, /* outcome= */ NULL, CALL_TIMEOUT, NULL));
-        }
+        r = lock_and_retire(w, h, &why);
         if (r < 0)
                 work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "The job continues without %s: %s", h->address,
                            CAUSE(why, r));
