@@ -72,19 +72,33 @@ static bool is_pending(const Work *w, const CnfChange *change) {
         return false;
 }
 
+/* A new schedule replaces a lost or damaged key, which leaves the earlier schedules without theirs. */
+static int read_key_of_record(const char *record, char **ret, Error **reterr) {
+        int r;
+
+        r = cnf_record_key_read(ret, reterr);
+        if (r < 0)
+                return r;
+        if (cnf_record_has_other_key(record, *ret))
+                return fail(reterr, -ENOKEY, CNF_RECORD_KEY " has been replaced");
+        return 0;
+}
+
 int pending_changes_check_approval(Work *w, Error **reterr) {
         _cleanup_(cnf_changes_done) CnfChanges changes = {};
         _cleanup_(installer_done) Installer i = {};
         _cleanup_free_ char *key = NULL, *list = NULL, *path = NULL;
         _cleanup_strv_ char **names = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!w->request->options.scheduled_cnf)
                 return 0;
 
-        r = cnf_record_key_read(&key, reterr);
+        r = read_key_of_record(w->request->options.scheduled_cnf, &key, &why);
         if (r < 0)
-                return fail_prefix(reterr, r, CNF_FILE " cannot be compared with what was scheduled");
+                return fail(reterr, r, CNF_FILE " cannot be compared with what was scheduled: %s", CAUSE(why, r),
+                            advise_text("Check the file, and schedule the job again"));
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
         if (r < 0)

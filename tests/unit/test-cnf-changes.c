@@ -88,6 +88,8 @@ static void test_secrets(void **state) {
 
         assert_null(strstr(record, "hunter2"));
         assert_string_not_equal(record, other);
+        assert_false(cnf_record_has_other_key(record, key));
+        assert_true(cnf_record_has_other_key(other, key));
 }
 
 static void test_damaged_record_approves_nothing(void **state) {

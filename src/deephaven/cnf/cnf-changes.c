@@ -12,6 +12,7 @@
 
 #define GENERAL ""
 #define OTHER_LINES "(lines that are not KEY=value)"
+#define KEY_DIGEST "(key)" /* in a record, beside the sections */
 #define DIGEST_DIGITS 16U
 #define NAMES_SHOWN 10U
 
@@ -190,7 +191,15 @@ CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after
 char *cnf_record_settings(const ClusterCnf *cnf, const char key[static CNF_RECORD_KEY_SIZE]) {
         _cleanup_json_ json_t *settings = list_settings(cnf, key);
 
+        (void) json_object_set_new(settings, KEY_DIGEST, text_to_digest(KEY_DIGEST, key));
         return json_dumps(settings, JSON_COMPACT);
+}
+
+bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECORD_KEY_SIZE]) {
+        _cleanup_json_ json_t *settings = json_loads(record, 0, NULL), *digest = text_to_digest(KEY_DIGEST, key);
+        const json_t *recorded = json_object_get(settings, KEY_DIGEST);
+
+        return recorded && !json_equal(recorded, digest);
 }
 
 CnfChanges cnf_changes_since(const char *record, const ClusterCnf *now, const char key[static CNF_RECORD_KEY_SIZE]) {

@@ -27,6 +27,9 @@ CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after
 /* Returns a record of the settings that reveals their names and the roles, but no other value. Caller frees. */
 char *cnf_record_settings(const ClusterCnf *cnf, const char key[static CNF_RECORD_KEY_SIZE]);
 
+/* Returns whether the record was made with another key, so that its digests cannot be compared. */
+bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECORD_KEY_SIZE]);
+
 /* Lists the settings that differ from such a record. Their values are digests. A damaged record counts as empty. */
 CnfChanges cnf_changes_since(const char *record, const ClusterCnf *now, const char key[static CNF_RECORD_KEY_SIZE]);
 

@@ -48,6 +48,13 @@ class Approval(SiteCase):
 
         self.typed(f"sed -i s/{PASSWORD}/{PASSWORD}3/ {CNF}")
         self.assertIn("has changed since the job was scheduled: DH_LDAP_PASSWORD", self.refusals())
+
+        # The next schedule replaces a damaged key. The earlier one must then not blame cluster.cnf.
+        self.typed("truncate -s 5 /var/lib/dhetcd/schedule.key")
+        self.assertIn("schedule.key is damaged", self.refusals())
+        self.said("schedule", AT, "--no-check", "--on=2098-02-01", address(9))
+        self.assertIn("schedule.key has been replaced", self.refusals())
+        self.said("unschedule", address(9))
         self.said("unschedule", NEW[0])
 
         job = self.run_at_its_time(lambda: self.prepend("DH_UNRELATED=1"))
