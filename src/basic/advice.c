@@ -199,3 +199,9 @@ const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path) {
         memcpy(end, "'", sizeof("'"));
         return ret;
 }
+
+const char *shell_path(char ret[static SHELL_QUOTED_SIZE], const char *path, const char *otherwise) {
+        if (!path || *path != '/')
+                return otherwise;
+        return shell_word(path, NULL) ?: shell_quote(ret, path);
+}

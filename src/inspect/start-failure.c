@@ -27,7 +27,7 @@ bool host_has_usable_data(const HostFacts *facts) {
 
 /* The user etcd controls its log, so no path of the log gets into a command for root. */
 char *start_failure_command(const char *failure, const HostFacts *facts) {
-        const char *id = shell_word(facts->cluster_id, NULL), *data = shell_word(facts->data_directory.path, NULL);
+        const char *id = shell_word(facts->cluster_id, NULL), *data = SHELL_PATH(facts->data_directory.path, NULL);
         const char *user = shell_word(facts->unit.user, NULL);
 
         if (!failure)
@@ -39,7 +39,8 @@ char *start_failure_command(const char *failure, const HostFacts *facts) {
 
         if (strstr(failure, DH_ETCD_DIR "/") && id && *id != '.')
                 return format("chown -hR %s " DH_ETCD_DIR "/%s", user, id);
-        if (data && !facts->data_directory.refused && (strstr(failure, data) || strstr(failure, TRIAL_DATA_DIR)))
+        if (data && !facts->data_directory.refused &&
+            (strstr(failure, facts->data_directory.path) || strstr(failure, TRIAL_DATA_DIR)))
                 return format("chown -hR %s %s", user, data);
         return NULL;
 }

@@ -245,7 +245,7 @@ void check_settings_ignored(Examiner *e, const ViewHost *h) {
                 _cleanup_free_ char *path = xstrndup(*line, strcspn(*line, ":"));
                 Finding *f = finding_add(e, h->address, *line, "%s", *line);
 
-                finding_command(f, h->address, "cat -n %s", shell_word(path, "FILE"),
+                finding_command(f, h->address, "cat -n %s", SHELL_PATH(path, "FILE"),
                                 advise_text("correct it by hand"));
         }
 }

@@ -115,7 +115,7 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
                 finding_command(f, NULL, "dhetcd prune-data",
                                 advise_text("lists the data that jobs have set aside, and asks"));
         else
-                finding_command(f, m->address, "df -h %s", shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
+                finding_command(f, m->address, "df -h %s", SHELL_PATH(facts->data_directory.path, DH_ETCD_DATA_PARENT),
                                 advise_text("free some space%s", facts->state_with_data
                                                                          ? "; dhetcd's backups in " DHETCD_STATE_DIR
                                                                            " are on it too"

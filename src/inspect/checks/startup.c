@@ -44,7 +44,7 @@ void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts
 
         f = finding_add(e, m->address, NULL, "%s is not empty, but this member has never started", path);
         finding_command(f, m->address, "systemctl stop dh-etcd; mv %s %s.old; systemctl start dh-etcd",
-                        shell_word(path, "DATA-DIR"), shell_word(path, "DATA-DIR"));
+                        SHELL_PATH(path, "DATA-DIR"), SHELL_PATH(path, "DATA-DIR"));
 }
 
 /* Both sides log a mismatch of their cluster IDs. The side that has the cluster's ID has the right data. */
@@ -88,7 +88,7 @@ void check_count_unequal(Examiner *e, const ViewHost *h) {
 }
 
 void check_id_mismatch(Examiner *e, const ViewHost *h) {
-        const char *path = shell_word(h->facts.data_directory.path, "DATA-DIR");
+        const char *path = SHELL_PATH(h->facts.data_directory.path, "DATA-DIR");
         const ViewMember *m = view_member_at(e->view, h->address);
 
         /* Old members that knock at a rescued or restored one make it log a mismatch too. Its data is the right one. */
@@ -162,7 +162,7 @@ void check_data_owner(Examiner *e, const ViewHost *h) {
                                                    "while etcd is stopped"));
 
         finding_command(f, h->address, "chown %s:%u %s; chown -R %s:%u %s", user, h->admin.gid, DH_ETCD_DATA_PARENT,
-                        user, h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
+                        user, h->admin.gid, SHELL_PATH(h->facts.data_directory.path, "DATA-DIR"));
         finding_fix(f, &(FindingFix){});
 }
 

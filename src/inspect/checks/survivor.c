@@ -69,8 +69,8 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
 
         if (streq(facts->data_directory.state, "in-use"))
                 copy = format(" && runuser -u %s -- cp -aT %s/ %s/member/wal",
-                              shell_word(facts->unit.user, "ETCD-USER"), shell_word(facts->config.wal_dir, "WAL-DIR"),
-                              shell_word(facts->data_directory.path, "DATA-DIR"));
+                              shell_word(facts->unit.user, "ETCD-USER"), SHELL_PATH(facts->config.wal_dir, "WAL-DIR"),
+                              SHELL_PATH(facts->data_directory.path, "DATA-DIR"));
 
         refuse(finding_add(e, h->address, NULL, "%s has wal-dir: %s, which a rollback could not restore",
                            DH_ETCD_CONFIG, facts->config.wal_dir,
@@ -92,7 +92,7 @@ static void examine_data(Examiner *e, const ViewHost *h) {
                 refuse(finding_add(e, h->address, NULL,
                                    "the data directory %s of this member cannot be read, and its data may be intact",
                                    path, advise_text("Check that its file system is mounted"),
-                                   advise("For details, run", "ls -lL %s", shell_word(path, "DATA-DIR"))),
+                                   advise("For details, run", "ls -lL %s", SHELL_PATH(path, "DATA-DIR"))),
                        h, -EIO);
         else if (keeps_data && !streq(facts->data_directory.state, "in-use"))
                 refuse(finding_add(e, h->address, NULL, "the data directory %s of this member is %s", path,
