@@ -166,8 +166,7 @@ DEFINE_RECORD(RestoreRequest, restore_request,
         FIELD(token),
         FIELD(copy),
         FIELD(bump),
-        FIELD(keep_used, .empty = EMPTY_OMIT),
-        FIELD(left_out));
+        FIELD(keep_used, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(TryMemberRequest, try_member_request,
         FIELD(staged_by),

@@ -251,8 +251,6 @@ typedef struct RestoreRequest {
         const char *copy;                     /* the ID of a backup on this host, to use instead of a delivered one */
         int64_t bump;                         /* by how much the revision is raised */
         bool keep_used;                       /* an undo keeps restored data on which etcd has run */
-
-        char *const *left_out; /* the addresses of the members that take no part */
 } RestoreRequest;
 
 /* Starts the member's etcd in a private network, as a cluster of its own. protocol/trial.h has the answer. */
