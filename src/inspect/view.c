@@ -56,6 +56,7 @@ void view_done(View *v) {
                 strv_free(v->sides[i].members);
                 free(v->sides[i].last_entry);
         }
+        v->n_sides = 0;
         FOREACH_ITEM (node, v, further_nodes)
                 deephaven_facts_done(node);
         v->n_further_nodes = 0;
