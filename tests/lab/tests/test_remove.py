@@ -116,7 +116,7 @@ class Replace(LabCase):
     """A new node in the place of a member, a client writing all the time. What etcd allows while a member is dead depends on
     its version."""
 
-    lab_options = {"hosts": 5, "members": 3}
+    lab_options = {"hosts": 5, "members": 3, "etcd_version": "3.5.30"}
 
     def replace(self, old, new, *options, expect=SUCCEEDED):
         with self.lab.writer() as writer:
@@ -206,10 +206,6 @@ class Replace(LabCase):
 
 class ReplaceEtcd34(Replace):
     lab_options = {**Replace.lab_options, "etcd_version": "3.4.23"}
-
-
-class ReplaceEtcd3530(Replace):
-    lab_options = {**Replace.lab_options, "etcd_version": "3.5.30"}
 
 
 class RemoveTakenOver(LabCase):

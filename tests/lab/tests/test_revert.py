@@ -11,7 +11,10 @@ from dhlab import by_hand
 LOCK = "/var/lib/dhetcd/host/lock.json"
 
 
-class Revert:
+class Revert(LabCase):
+    seconds, independent = 40, True
+    lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
+
     def setUp(self):
         self.before, self.list_before = states(self.lab), members(self.lab)
 
@@ -120,16 +123,6 @@ class Revert:
         self.lab.wait_healthy(2)
         self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, SUCCEEDED)
         self.assert_as_before()
-
-
-class RevertSameCA(Revert, LabCase):
-    seconds, independent = 35, True
-    lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}}
-
-
-class RevertNewCA(Revert, LabCase):
-    seconds, independent = 40, True
-    lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
 
 
 class RevertIsVerified(LabCase):

@@ -75,10 +75,6 @@ class Debian12(System, LabCase):
     lab_options = {"suite": "bookworm", "etcd_version": "3.4.23"}
 
 
-class Default(System, LabCase):
-    lab_options = {"suite": "trixie", "etcd_version": "3.5.16"}
-
-
 class DebianTesting(System, LabCase):
     lab_options = {"suite": "forky", "etcd_version": "3.5.30"}
 

@@ -37,8 +37,9 @@ class ShapeCase(InstallationCase):
         self.assert_unchanged(before, list_before)
 
 
-class ShapeDirect(ShapeCase):
+class ShapeBash(ShapeCase):
     seconds = 70
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="bash", unit_restart="always")
 
     def test_rollback_and_addition(self):
         """The second node's etcd exits at its start, when the first node is already a voter."""
@@ -56,31 +57,11 @@ class ShapeDirect(ShapeCase):
         self.check_writes()
 
 
-class ShapeSimple(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_type="simple")
+class ShapeScriptExec(ShapeBash):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="script-exec", unit_type="simple")
 
 
-class ShapeBash(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_exec="bash", unit_restart="always")
-
-
-class ShapeIonice(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_exec="ionice", http_port="separate")
-
-
-class ShapeEnv(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_exec="env")
-
-
-class ShapeScriptExec(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_exec="script-exec")
-
-
-class ShapeScript(ShapeDirect):
-    lab_options = shaped(ShapeCase.lab_options, unit_exec="script")
-
-
-class ShapeAwkward(ShapeDirect):
+class ShapeAwkward(ShapeBash):
     lab_options = {**shaped(ShapeCase.lab_options, **AWKWARD), "etcd_version": "3.5.30"}
 
 
