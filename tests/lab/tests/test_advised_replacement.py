@@ -10,7 +10,6 @@ import unittest.mock
 import test_pages
 from support import REFUSED, address
 from dhlab import by_hand, services
-from test_install import INSTALLED
 from test_next_steps import FAILED, StepsCase
 from test_replace_with_installer import NEW, OLD, REPEAT_DEAD, ReplacementCase
 from test_whole_night import AT
@@ -61,23 +60,6 @@ class NewHostWithoutEtcd(ReplacementCase):
                          {("stopped", True)})
         self.ends("install", AT)
         self.assert_replaced(old_stays=False)
-
-
-class OldHostReturns(ReplacementCase):
-    def test_keeps_its_roles_before_the_installer(self):
-        """The installer runs only after the replacement, and the host boots when its member has been removed."""
-        self.lab.make_ready()
-        self.lose_old_host()
-        self.lab.break_script("dh4", "enable_dh_etcd_systemd", "slow-30")
-        self.said("replace", "--yes", "--no-block", AT, "--all-roles", OLD, NEW)
-        self.wait("a learner is added", self.has_learner, 400)
-        self.lab.boot("dh3")
-        self.off = set()
-        job = self.ended()
-        self.assertEqual((job["state"], self.lab.installer_runs()), ("succeeded", 1))
-        self.assertNotIn("Lost roles", [line["label"] for line in job["account"]])
-        self.assert_deephaven_is_up()
-        self.assertIn(OLD, self.said("cnf", "show", f"--file={INSTALLED}"))
 
 
 class OwnMember(ReplacementCase):

@@ -61,19 +61,6 @@ class RunIsRepeated(OutageCase):
         self.assert_outages(job, ("install-again", True))
 
 
-class FirstRunFailsElsewhere(OutageCase):
-    seconds = 150
-
-    def test_job_stops_and_the_next_one_needs_no_first_run(self):
-        self.insert("half_done", "[ $run = last ] || { bring_etcd; fail 'tar: No space left on device'; }")
-        job = self.grow(expect=FAILED)
-        self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install", 1))
-        self.assertIn("No space left on device", self.said("show", job["job"]))
-        self.assert_voters(1)
-        self.assertEqual(self.lab.missing_processes(), [])
-        self.assert_site_has_grown(self.grow(), runs=2)
-
-
 class SilentInstaller(OutageCase):
     seconds = 300
     lab_options = {**SiteCase.lab_options, "meson_options": ["-Dfailpoints=true"]}

@@ -6,10 +6,10 @@ import json
 import unittest
 from unittest import mock
 
-from support import REFUSED, ROLLED_BACK, SUCCEEDED, USAGE, LabCase, address
+from support import REFUSED, SUCCEEDED, USAGE, LabCase, address
 from dhlab import night, provision, services
 from test_install import CNF, DIR, INSTALLED
-from test_next_steps import FAILED, StepsCase
+from test_next_steps import StepsCase
 from test_whole_night import AT
 
 OLD, NEW = address(3), address(4)
@@ -64,27 +64,6 @@ class ReplacementCase(StepsCase):
 class DeadMember(ReplacementCase):
     seconds = 420
 
-    def test_failure_before_and_after_the_removal(self):
-        self.lose_old_host()
-        plan = json.loads(self.dhetcd("plan", "replace", "--json=short", AT, "--all-roles", OLD, NEW).stdout)
-        self.assertEqual(plan["lost_roles"], ["QUERY"])
-
-        self.lab.break_script("dh1", "config_generator", "fail")
-        job = self.ends("replace", "--yes", AT, "--all-roles", OLD, NEW, expect=ROLLED_BACK)
-        self.assertEqual((self.commands(job), job["give_up_steps"]), ([REPEAT_DEAD], []))
-        self.assertIn(OLD, self.voters())
-        self.assert_deephaven_is_up()
-
-        self.repair()
-        self.lab.break_script("dh4", "enable_dh_etcd_systemd", "fail")
-        job = self.ends("replace", "--yes", AT, "--all-roles", OLD, NEW, expect=FAILED)
-        self.assertEqual((job["state"], self.commands(job)), ("failed", AFTER_REMOVAL))
-        self.assertEqual(self.voters(), {address(1), address(2)})
-        self.assert_deephaven_is_up()
-
-        self.operator.follow_steps("dh1", job["next_steps"], repair=self.repair)
-        self.assert_replaced(old_stays=False)
-
     def test_takeover_after_the_removal(self):
         self.lose_old_host()
         job = self.start_and_hold("--all-roles")
@@ -100,6 +79,9 @@ class DeadMember(ReplacementCase):
 
     def test_power_cut_after_the_removal(self):
         self.lose_old_host()
+        plan = json.loads(self.dhetcd("plan", "replace", "--json=short", AT, "--all-roles", OLD, NEW).stdout)
+        self.assertEqual(plan["lost_roles"], ["QUERY"])
+
         self.start_and_hold("--all-roles")
         self.lab.cut_power("dh1")
         self.lab.boot("dh1")

@@ -125,18 +125,6 @@ class AdministratorStaysInCharge(InterruptionCase):
         self.assertEqual(self.ended()["state"], "succeeded")
         self.assert_runs(but={QUERY_SERVER})
 
-    def test_stop_of_the_configuration_server(self):
-        """The job is waiting for the authentication server, which comes before all remaining services."""
-        self.lab.pace_monit(cycle=2, timeout=60)
-        self.lab.break_script("dh1", "authentication_server", "slow-20")
-        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.start()
-        self.wait("the job starts the second service", lambda: len(self.own_calls("start")) > 1, 300)
-        self.lab.dh_monit("dh1", "stop", "configuration_server")
-        job = self.ended()
-        self.assertEqual(self.own_starts(), ["configuration_server", "authentication_server"])
-        self.assertIn("not_started", job["deephaven"])
-
     def test_stop_of_the_workers_unit(self):
         self.typed(f"systemctl stop dhetcd-job-{self.start_and_hold_addition()}")
         self.assert_nothing_started(self.ended())

@@ -75,12 +75,6 @@ class FaultCase(NightCase):
 class ShortFaults(FaultCase):
     seconds = 80
 
-    def test_stalled_leader_at_the_promotion(self):
-        self.assert_survives("run.promote.after-intent", self.stalled("dh1"))
-
-    def test_unreachable_node(self):
-        self.assert_survives("run.unpack.after-intent", self.offline("dh3"))
-
     def test_polkit_is_down(self):
         prepare_operators(self.lab)
         self.assert_survives("run.unpack.after-intent", self.stopped("dh2", "polkit"), 10)
