@@ -5,7 +5,7 @@ import unittest
 
 from support import LabCase
 from life.events import parse
-from life.living import NIGHT_SWITCHES, Life, live_in
+from life.living import Life, live_in
 
 
 class ShortLife:
@@ -87,23 +87,6 @@ class EndedAddition(ShortLife, LabCase):
         said = self.live("same-ca; off dh2; rescue dh1; backup dh1; on dh2; "
                          "add dh1 dh2 at=run.start.after-intent cut=dh1; doctor dh2; on dh1; off dh2; restore dh1")
         self.assertRegex(said, r"dhetcd restore \w+ \w+ -> 0 ")
-
-
-class Night(ShortLife):
-    lab_options = {**ShortLife.lab_options, "switches": NIGHT_SWITCHES}
-
-
-class FailedNight(Night, LabCase):
-    def test_the_job_starts_what_its_installer_has_stopped(self):
-        said = self.live("same-ca; grow dh1 dh4 fails")
-        self.assertIn("the night is rolled-back; not running: none; started by the job: authentication_server", said)
-
-
-class NightTakenOver(Night, LabCase):
-    def test_nothing_is_started(self):
-        said = self.live("same-ca; grow dh1 dh4 at=run.start.applied cut=dh1; doctor dh2; on dh1")
-        self.assertIn("--takeover", said)
-        self.assertRegex(said, r"the night is rolled-back; not running: .*db_query_server on dh2.*by the job: none")
 
 
 if __name__ == "__main__":

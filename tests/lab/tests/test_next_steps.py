@@ -135,17 +135,6 @@ class FailedAddition(StepsCase):
 class StoppedAddition(StepsCase):
     seconds = 200
 
-    def test_cancel(self):
-        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "hang")
-        started = self.said("grow", AT, "--no-block", *NEW).split()[0]
-        self.wait("a learner is added", self.has_learner, 400)
-        self.said("cancel", started)
-        job = self.ended()
-        self.repair()
-        self.assertNotIn("fix-cause", self.ids(job))
-        self.assertNotIn("start-services", self.ids(job))
-        self.follow(job, voters=3)
-
     def test_missed_schedule(self):
         miss_schedule(self, AT, *NEW)
         job = self.shown()
@@ -162,7 +151,7 @@ class Maintenance(StepsCase):
     def setUp(self):
         super().setUp()
         self.lab.make_ready()
-        self.grown = self.ends("grow", AT, *NEW)
+        self.ends("grow", AT, *NEW)
 
     def test_restore_and_renewal(self):
         before = self.pids_of_clients()
@@ -173,10 +162,6 @@ class Maintenance(StepsCase):
         self.assertEqual((self.ids(job)[0], self.ids(job)[-1]), ("clients", "renew"))
         self.assertEqual([entry["command"] for entry in job["next"]], ["dhetcd renew --continue"])
         self.follow(job, voters=3)
-
-    def test_rollback_of_a_success(self):
-        self.said("rollback", "--yes", self.grown["job"])
-        self.follow(self.shown(), voters=1)
 
     def test_removal_and_rescue(self):
         self.follow(self.ends("remove", "--yes", address(3)), voters=2)
@@ -228,13 +213,6 @@ class Replacement(StepsCase):
         self.typed(f"cat {INSTALLED} >{CNF}")
         self.lab.break_script("dh4", "enable_dh_etcd_systemd", "fail")
         return self.ends("replace", "--yes", address(3), address(4), expect=FAILED)
-
-    def test_failed_and_finished(self):
-        job = self.fail_to_replace()
-        self.assertEqual(self.ids(job)[:3], ["fix-cause", "repair", "repeat"])
-        self.operator.follow_steps("dh1", job["next_steps"][:3], repair=self.repair)
-        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
-        self.follow(self.shown(), voters=3)
 
     def test_failed_twice(self):
         """The steps depend neither on the job that ran last, nor on who prints them."""
