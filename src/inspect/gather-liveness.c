@@ -10,6 +10,10 @@
 #define ROUNDS 4U
 #define ROUND_PAUSE (2 * USEC_PER_SEC) /* an election takes one second, and two in a bad network */
 
+/* A host that is off costs a timeout in every round. With several such hosts, the last round begins after this time,
+ * which is about when it would begin with one. */
+#define LAST_ROUND_AFTER (12 * USEC_PER_SEC)
+
 /* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. Any
  * HTTP request would do; the peer port has no metrics. */
 bool inspect_peer_answers(const Inspector *in, const char *peer_url) {
@@ -54,15 +58,18 @@ int inspect_liveness(const Inspector *in, ViewMember *m, bool try_peer_port) {
 }
 
 int inspect_quorum(const Inspector *in, View *v) {
+        uint64_t start = now_boot();
+
         for (unsigned round = 1;; round++) {
+                bool is_last = round == ROUNDS || now_boot() >= start + LAST_ROUND_AFTER;
                 int r;
 
                 FOREACH_VIEW_MEMBER (m, v) {
-                        r = inspect_liveness(in, m, /* try_peer_port= */ round == ROUNDS);
+                        r = inspect_liveness(in, m, /* try_peer_port= */ is_last);
                         if (r < 0)
                                 return r;
                 }
-                if (round == ROUNDS || view_majority_is_alive(v))
+                if (is_last || view_majority_is_alive(v))
                         return 0;
 
                 r = sleep_or_cancel(in->cancel_fd, ROUND_PAUSE);
