@@ -390,6 +390,8 @@ class Life(unittest.TestCase):
             pathlib.Path(tree, "toy.c").write_text(
                 '#include <systemd/sd-daemon.h>\n#include <stdio.h>\n'
                 'int main(void) { return sd_booted() > 0 ? puts("booted") < 0 : 1; }\n')
+            witness = "tests/lab/dhlab/crash-witness.c"  # The lab links it into every program.
+            paths.write(pathlib.Path(tree, witness), (paths.TREE / witness).read_text())
             with mock.patch.object(paths, "TREE", pathlib.Path(tree)):
                 built = compile_tree.staging("trixie")[0].parent
                 self.addCleanup(shutil.rmtree, built, ignore_errors=True)
