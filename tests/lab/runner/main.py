@@ -36,7 +36,8 @@ def arguments() -> argparse.Namespace:
                         help="for the chosen classes that do not set this switch themselves")
     parser.add_argument("--list", action="store_true", help="print the tests that would run, and run none")
     parser.add_argument("--prepare", action="store_true", help="unpack and compile what the tests need, and run none")
-    parser.add_argument("--jobs", type=int, default=draw.LABS, help=f"labs at a time ({draw.LABS})")
+    parser.add_argument("--jobs", type=int, default=draw.LABS,
+                        help=f"labs at a time ({draw.LABS}); more than {draw.LABS} run only while processors are idle")
     parser.add_argument("--resume", action="store_true", help="keep the tests that have passed with the same product "
                         "files (with DHETCD_RESUME=any: with any), and run the failed and missing ones")
     parser.add_argument("--results", type=pathlib.Path, metavar="FOLDER",

@@ -15,12 +15,13 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from .draw import Batch
+from .draw import LABS, Batch
 from .record import FAILED, Record, Result
 
 CHILD = pathlib.Path(__file__).with_name("child.py")
 PATIENCE = 900  # seconds that a test may take, and five times as long as it declares
 STOP_SECONDS = 5
+IDLE_SECONDS, IDLE_SHARE = 4, 0.1  # a further lab starts when the processors have been this idle for so long
 
 
 class Pool:
@@ -31,6 +32,8 @@ class Pool:
         self.folder, self.record, self.prefix = folder, record, prefix
         self.clean_up, self.on_result = clean_up, on_result
         self.stopping = threading.Event()
+        self.admission = threading.Lock()
+        self.busy: set[str] = set()  # the prefixes of the places that run a batch
 
     def run(self, todo: list[Batch], jobs: int) -> None:
         queue = collections.deque(todo)
@@ -40,16 +43,27 @@ class Pool:
 
     def serve(self, queue: collections.deque[Batch], prefix: str) -> None:
         while not self.stopping.is_set():
-            try:
+            with self.admission:
+                self.wait_for_room(queue)
+                if not queue or self.stopping.is_set():
+                    return
                 batch = queue.popleft()
-            except IndexError:
-                return
+                self.busy.add(prefix)
             try:
                 rest = self.run_batch(batch, prefix)
             finally:
+                self.busy.remove(prefix)
                 self.clean_up(prefix)
             if rest:
                 queue.appendleft(Batch(batch.cls, rest))
+
+    def wait_for_room(self, queue: collections.deque[Batch]) -> None:
+        """Even a lab that waits uses the processors, so more labs than they can serve only slow a run down."""
+        while queue and len(self.busy) >= LABS and not self.stopping.is_set():
+            before = idle_seconds()
+            self.stopping.wait(IDLE_SECONDS)
+            if idle_seconds() - before > IDLE_SHARE * IDLE_SECONDS:
+                return
 
     def run_batch(self, batch: Batch, prefix: str) -> tuple[str, ...]:
         """Returns the tests that never began, because the process ended in an earlier one."""
@@ -108,6 +122,11 @@ class Pool:
     def note(self, result: Result) -> None:
         self.record.add(result)
         self.on_result(result)
+
+
+def idle_seconds() -> float:
+    """The time that an average processor has been idle since the boot."""
+    return float(pathlib.Path("/proc/uptime").read_text().split()[1]) / (os.cpu_count() or 1)
 
 
 def end(child: subprocess.Popen[bytes], hurry: bool) -> int:
