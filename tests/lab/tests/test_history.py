@@ -173,7 +173,7 @@ class Sequences(SequenceCase):
         self.lab.exec("dh2", ["systemctl", "restart", "--no-block", "dh-etcd"])
         self.put("dh2", "after")
         self.on("dh1")
-        self.said("watch", job)
+        self.assertIn("took the job over, and it failed", self.said("watch", job, expect=1))
         self.assertEqual([(c["job"], c["host"], c["taken_over"]) for c in self.history()], [(job, address(2), True)])
         self.assertIn("root, taken over by root", self.said("history"))
         self.assert_voters(3)
