@@ -11,9 +11,8 @@ static json_t *parse(const char *text) {
 }
 
 static void test_what_is_written_is_read(void **state) {
-        char *const left_out[] = { (char *) "10.0.0.3", NULL };
         _cleanup_json_ json_t *json = NULL;
-        const RestoreRequest sent = { .action = "stage", .bump = 1LL << 40, .keep_used = true, .left_out = left_out };
+        const RestoreRequest sent = { .action = "stage", .bump = 1LL << 40, .keep_used = true };
         _cleanup_(host_request_done) HostRequest got = {};
 
         json = restore_request_write(&sent);
@@ -21,10 +20,18 @@ static void test_what_is_written_is_read(void **state) {
         assert_string_equal(got.restore.action, "stage");
         assert_true(got.restore.bump == 1LL << 40);
         assert_true(got.restore.keep_used);
-        assert_string_equal(got.restore.left_out[0], "10.0.0.3");
-        assert_null(got.restore.left_out[1]);
-        assert_ptr_not_equal(got.restore.left_out, left_out);
         assert_null(got.restore.token);
+}
+
+static void test_a_list_is_copied(void **state) {
+        char *const paths[] = { (char *) "/data/old", NULL };
+        _cleanup_json_ json_t *json = prune_data_request_write(&(PruneDataRequest){ .paths = paths });
+        _cleanup_(host_request_done) HostRequest got = {};
+
+        assert_int_equal(host_request_read("PruneData", json, &got, NULL), 0);
+        assert_string_equal(got.prune_data.paths[0], "/data/old");
+        assert_null(got.prune_data.paths[1]);
+        assert_ptr_not_equal(got.prune_data.paths, paths);
 }
 
 static void test_a_membership_stands_in_the_request(void **state) {
@@ -90,6 +97,7 @@ static void test_a_string_that_is_not_utf8(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_what_is_written_is_read),
+                cmocka_unit_test(test_a_list_is_copied),
                 cmocka_unit_test(test_a_membership_stands_in_the_request),
                 cmocka_unit_test(test_unknown_argument_is_ignored),
                 cmocka_unit_test(test_wrong_types_are_refused),
