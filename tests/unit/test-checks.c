@@ -1900,7 +1900,7 @@ static void test_every_row(void **state) {
                         fail_msg("row %zu, %s, has no test", i, checks[i].id);
 }
 
-/* What a host says gets into no command that somebody may paste into a shell, unless it is plain. */
+/* A command may be pasted into a shell, so a path from a host is quoted, and other text must be plain. */
 static void test_plain(void **state) {
         _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
 
@@ -1909,7 +1909,7 @@ static void test_plain(void **state) {
         fixture_set(facts, F "data_owners.0.uid", "0");
         findings = examine(facts);
         assert_null(strstr(json_get_string(find(findings, "lock-left"), "command"), "reboot"));
-        assert_null(strstr(json_get_string(find(findings, "data-owner"), "command"), "reboot"));
+        assert_string_equal(strrchr(json_get_string(find(findings, "data-owner"), "command"), ' '), " '/x$(reboot)'");
 }
 
 static void test_unknown_is_no_statement(void **state) {

@@ -51,6 +51,7 @@ static void test_path_is_one_word(void **state) {
         assert_string_equal(SHELL_QUOTED("/x';id;'"), "'/x'\\'';id;'\\'''");
         assert_string_equal(SHELL_PATH("/data/etcd", "DIR"), "/data/etcd");
         assert_string_equal(SHELL_PATH("/my data", "DIR"), "'/my data'");
+        assert_string_equal(SHELL_PATH("/x';id;'", "DIR"), SHELL_QUOTED("/x';id;'"));
         assert_string_equal(SHELL_PATH("-rf", "DIR"), "DIR");
         assert_string_equal(SHELL_PATH(NULL, "DIR"), "DIR");
         memset(long_path, '\'', sizeof(long_path) / 2);
