@@ -1912,6 +1912,16 @@ static void test_plain(void **state) {
         assert_string_equal(strrchr(json_get_string(find(findings, "data-owner"), "command"), ' '), " '/x$(reboot)'");
 }
 
+static void test_client_directory_is_quoted(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+
+        fixture_set(facts, S "clients.0.folder", "'acl-ro (copy)'");
+        fixture_set(facts, S "clients.0.endpoints.0.error", "'reset'");
+        findings = examine(facts);
+        assert_true(starts_with(json_get_string(find(findings, "client-broken"), "command"),
+                                "ls -lL '" DH_CLIENT_DIR "/acl-ro (copy)' #"));
+}
+
 static void test_unknown_is_no_statement(void **state) {
         static const struct {
                 const char *not_found;
@@ -2142,6 +2152,7 @@ int main(void) {
                 cmocka_unit_test(test_unknown_is_no_statement),
                 cmocka_unit_test(test_unknown_login_excuses_nothing),
                 cmocka_unit_test(test_plain),
+                cmocka_unit_test(test_client_directory_is_quoted),
                 cmocka_unit_test(test_untrusted),
                 cmocka_unit_test(test_fault_tolerance),
                 cmocka_unit_test(test_quorum_without_list),

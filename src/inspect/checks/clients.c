@@ -125,15 +125,14 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
 
         json_object_foreach (group, text, folders) {
                 _cleanup_free_ char *names = json_join(folders, ", ");
+                _cleanup_free_ char *first = format(DH_CLIENT_DIR "/%s", json_string_value(json_array_get(folders, 0)));
                 Finding *f;
 
                 f = finding_add(faults->examiner, address, NULL, "client %s %s%s: %s",
                                 json_array_size(folders) > 1 ? "directories" : "directory", names,
                                 faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text,
                                 advice_of(faults->quoted));
-                finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
-                                shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"),
-                                advise_text("%s", advice));
+                finding_command(f, address, "ls -lL %s", SHELL_PATH(first, DH_CLIENT_DIR), advise_text("%s", advice));
                 advise_on_firewall(faults, f, json_get_string(faults->cut_off, text));
                 if (json_object_get(faults->removed, text))
                         finding_fix(f, &(FindingFix){ .removed = json_get_string(faults->removed, text) });
