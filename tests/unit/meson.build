@@ -103,6 +103,7 @@ else
       '../../src/dhetcdd/old-formats/v0-records.c'],
       [traits, guidance, txn, declare_dependency(link_args : '-Wl,--wrap=time,--wrap=clock_gettime,--wrap=getpwuid')]],
     'table' : [['../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
+    'tell' : [[], engine],
     'text-diff' : [[], basic],
     'timer-trigger' : [[], systemd],
     'trust' : [[], disk],

@@ -13,6 +13,8 @@
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
+#define START_FOR_GOOD "systemctl enable --now --no-block " DH_ETCD_UNIT
+
 /* The first line of the text is a mail's subject. */
 static void tell(EventKind kind, const char *job, const char *address, char *owned_text) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -54,26 +56,36 @@ static const char *find_retired_data(const HostFacts *facts, const char *job) {
         return NULL;
 }
 
+char *stop_undo_command(const char *aside) {
+        const char *suffix = aside ? strstr(aside, ".dhetcd-") : NULL;
+        _cleanup_free_ char *data = NULL;
+
+        if (!suffix)
+                return xstrdup(START_FOR_GOOD);
+
+        data = xstrndup(aside, (size_t) (suffix - aside));
+        return format("mv -T %s %s && " START_FOR_GOOD, SHELL_PATH(aside, "OLD-DATA"), SHELL_PATH(data, "DATA-DIR"));
+}
+
 void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *step) {
         _cleanup_free_ char *job = name_job(h, host->left_by),
                             *files = advise_on_files(host->address, host->left_by, step);
-        const char *aside = shell_word(find_retired_data(facts, host->left_by), NULL);
-        const char *suffix = aside ? strstr(aside, ".dhetcd-") : NULL;
-        _cleanup_free_ char *kept = suffix ? format(" The data is kept in %s.", aside) : xstrdup("");
-        _cleanup_free_ char *move =
-                suffix ? format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside) : xstrdup("");
+        const char *aside = find_retired_data(facts, host->left_by);
+        _cleanup_free_ char *kept =
+                aside ? format(" The data is kept in %s.", SHELL_PATH(aside, "OLD-DATA")) : xstrdup("");
+        _cleanup_free_ char *undo = stop_undo_command(aside);
 
         /* The folder of the data or the snapshot shows that the order was carried out. */
-        if (!facts->has_config || streq(facts->unit.unit_file_state, "enabled") || (!suffix && !*files))
+        if (!facts->has_config || streq(facts->unit.unit_file_state, "enabled") || (!aside && !*files))
                 return;
 
         tell(EVENT_MEMBER_STOPPED, host->left_by, host->address,
              format("%s returned with %s, and its etcd was stopped and disabled.\n"
                     "This was ordered by %s.%s Restart Deephaven's processes on that host.\n"
                     "To make it a member again, run on a member: dhetcd add --move-data-aside %s%s\n"
-                    "To undo the stop, run on %s: %ssystemctl enable --now --no-block " DH_ETCD_UNIT,
+                    "To undo the stop, run on %s: %s",
                     host->address, host->left_out ? "the old cluster's data" : "the data of a removed member", job,
-                    kept, host->address, files, host->address, move));
+                    kept, host->address, files, host->address, undo));
 }
 
 void tell_of_update(const History *h, const char *job, const char *address, const char *step) {

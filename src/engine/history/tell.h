@@ -8,6 +8,9 @@
 
 #define STOP_FOR_GOOD "systemctl disable --now " DH_ETCD_UNIT
 
+/* Returns the shell command that starts a stopped member again. `aside` is where its data was moved to, or NULL. */
+char *stop_undo_command(const char *aside);
+
 /* `facts` are those of the host afterwards; nothing is told unless they show the stop. `step` has changed the host's
  * files, and is NULL if it is not known. */
 void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *step);
