@@ -34,6 +34,8 @@ else
     'forecast' : [[], kinds],
     'fs' : [[], basic],
     'fstab' : [[], disk],
+    'gather-liveness' : [[], [inspect, declare_dependency(
+      link_args : '-Wl,--wrap=clock_gettime,--wrap=sleep_or_cancel,--wrap=etcd_has_leader,--wrap=etcd_metrics')]],
     'grpc' : [['fake-grpc-server.c'], [etcd, libssl]],
     'history' : [['../../src/dhetcdd/old-formats/history-import.c'], kinds],
     'host-connection' : [[], [remote, declare_dependency(link_args : '-Wl,--wrap=sd_bus_start')]],
