@@ -13,6 +13,7 @@
 #include "string-util.h"
 
 #define STATUS_TIMED_OUT 124
+#define STATUS_CANNOT_RUN 126
 #define STATUS_NOT_FOUND 127
 
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
@@ -95,6 +96,8 @@ int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
                 return r;
         if (r == STATUS_TIMED_OUT)
                 return -ETIMEDOUT;
+        if (r == STATUS_CANNOT_RUN)
+                return -EACCES;
         if (r == STATUS_NOT_FOUND)
                 return -ENOENT;
 

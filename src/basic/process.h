@@ -16,8 +16,9 @@ int process_check_private_network(Error **reterr) _must_check_;
 #define PROGRAM_OUTPUT_MAX (256U * 1024U)
 
 /* Runs a program (found in PATH; no shell) with a small environment of its own, in English and in the host's time zone,
- * and waits for its end, at most so many seconds: -ETIMEDOUT. -ENOENT where there is none. Returns its exit status, and
- * what it wrote to standard output; standard error goes nowhere. -E2BIG for PROGRAM_OUTPUT_MAX bytes or more. */
+ * and waits for its end. Returns its exit status and its standard output, and discards standard error. Fails with
+ * -ETIMEDOUT after `seconds`, -ENOENT if the program is missing, -EACCES if it cannot be executed, and -E2BIG if it
+ * prints PROGRAM_OUTPUT_MAX bytes or more. */
 int program_read(const char *const *argv, unsigned seconds, char **ret_output) _must_check_;
 
 /* Like program_read(), for a program whose output matters only if it fails or times out. The error then quotes the last

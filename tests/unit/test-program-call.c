@@ -28,8 +28,20 @@ static void test_output_is_kept(void **state) {
         }
 }
 
+/* A program that cannot be started has no exit status that a caller could take for its answer. */
+static void test_failed_start_is_no_answer(void **state) {
+        _cleanup_free_ char *output = NULL;
+
+        assert_int_equal(program_read((const char *const[]){ "/no/such/program", NULL }, 30, &output), -ENOENT);
+        assert_int_equal(program_read((const char *const[]){ SOURCE_DIR "/README.md", NULL }, 30, &output), -EACCES);
+        assert_int_equal(program_read((const char *const[]){ "false", NULL }, 30, &output), 1);
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_output_is_kept) };
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_output_is_kept),
+                cmocka_unit_test(test_failed_start_is_no_answer),
+        };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

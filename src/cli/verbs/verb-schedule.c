@@ -69,7 +69,7 @@ static int find_dates(const char *on, uint64_t *dates, size_t n) {
         else if (r == 0)
                 fprintf(stderr, "dhetcd: '%s' is in the past, or never occurs\n", on);
         else
-                (void) client_fail(r);
+                fprintf(stderr, "dhetcd: systemd-analyze cannot calculate the date: %s\n", strerror(-r));
         return -EINVAL;
 }
 
