@@ -83,6 +83,7 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
 /* The present data is kept as it is. What lies outside of the data directory would be the same for old and new data. */
 static void examine_data(Examiner *e, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
+        _cleanup_free_ char *from_backup = format("from-snapshot=%s", shell_word(facts->backup.job, "FILE"));
         const char *path = facts->data_directory.path ?: "";
         bool keeps_data = !e->view->job.from_backup;
 
@@ -97,7 +98,7 @@ static void examine_data(Examiner *e, const ViewHost *h) {
         else if (keeps_data && !streq(facts->data_directory.state, "in-use"))
                 refuse(finding_add(e, h->address, NULL, "the data directory %s of this member is %s", path,
                                    facts->data_directory.state ?: "unknown",
-                                   advise("Only a backup can help", "dhetcd rescue --from-snapshot=JOB")),
+                                   view_advise_option(e->view, from_backup, "Only a backup can help")),
                        h, -ENOENT);
         else if (facts->config.wal_dir)
                 refuse_wal_dir(e, h);
