@@ -10,8 +10,9 @@ dhetcd-rescue - continue with one member after the quorum is permanently lost
 
 # DESCRIPTION
 
-*dhetcd rescue* turns this voter into a cluster of one member. It is refused while a majority responds, or if the
-member has a separate _wal-dir_ or links in its data directory. _JOB_ is a stuck job that the rescue supersedes.
+*dhetcd rescue* turns this voter into a cluster of one member. It is refused while a majority responds, if the
+member's database has never had a key, or if the member has a separate _wal-dir_ or links in its data directory. _JOB_
+is a stuck job that the rescue supersedes.
 
 *A rescue can lose acknowledged writes.* If you can bring a lost member back with its data, do that instead.
 Otherwise use the survivor with the most recent data, and restart the Deephaven processes afterwards.

@@ -21,6 +21,7 @@
 #define BYTES_MAX ((uint64_t) 16 << 30)
 #define ROOT_FOLDER "root"
 #define WHY_SIZE_MAX 300U
+#define FIRST_REVISION 1 /* of a database that has never had a key */
 
 typedef struct Trials {
         const Trial *kind;
@@ -158,6 +159,15 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
         return fail(reterr, -EUCLEAN, "%s%s%s", text, own && own->n_reasons > 0 ? ". " : "", own, advice_of(general));
 }
 
+/* If etcd finds its data directory empty and has initial-cluster-state: new, it creates a database with the member's
+ * former IDs. Only the revision shows that the data is gone. */
+static int refuse_empty(const Work *w, const Trial *kind, const Host *h, Error **reterr) {
+        _cleanup_free_ Error *own = kind->advice(w, h, TRIAL_EMPTY);
+
+        return fail(reterr, -ENODATA, "%s: its database is new and empty, so this member has lost its data", h->address,
+                    advice_of(own));
+}
+
 /* ---- its clients and peers ---- */
 
 /* The verification's own checks judge the survey, against the same baseline. */
@@ -222,6 +232,8 @@ static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAn
         if (answer->untried)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s: its etcd starts in a trial, but was not read: %s", h->address, SHORT(answer->untried));
+        else if (kind->needs_keys && answer->revision == FIRST_REVISION)
+                return refuse_empty(w, kind, h, reterr);
         else if (answer->revision < kind->revision)
                 return fail(reterr, -EUCLEAN,
                             "%s: in a trial, the restored data has revision %" PRId64 ", and needs at least %" PRId64,

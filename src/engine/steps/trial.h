@@ -9,6 +9,7 @@
 typedef enum TrialFault {
         TRIAL_DOES_NOT_START,
         TRIAL_DAMAGED, /* it does not start because of its data */
+        TRIAL_EMPTY,   /* its own data has never had a key */
         TRIAL_FULL,
         TRIAL_DATABASE_AHEAD, /* it ignores requests, because its database is ahead of its log */
         TRIAL_OTHER,
@@ -25,6 +26,7 @@ typedef struct Trial {
         bool (*has_own_data)(const Work *w, const Host *h);
         const json_t *passwords; /* { FOLDER: ClientLogin } that the client folders will get */
         int64_t revision;        /* the least that the data must have */
+        bool needs_keys;         /* its data will be the only copy; requires `advice` */
         bool writes, shrinks;    /* as etcd_make_writable() and a write */
 
         /* Returns a sentence with the kind's way out, or NULL. Caller frees. */

@@ -14,10 +14,10 @@ static bool is_survivor(const Work *w, const Host *h) {
         return h->this_host;
 }
 
-static Error *advise_on_damage(const HostFacts *facts) {
-        return error_new("This member's data is damaged",
-                         advise("Rescue another member, or restore a backup", "dhetcd restore %s",
-                                shell_word(facts->backup.job, "FILE")));
+static Advice *advise_other_data(const Work *w, const HostFacts *facts) {
+        _cleanup_free_ char *option = format("from-snapshot=%s", shell_word(facts->backup.job, "FILE"));
+
+        return advise_option(w->request, NULL, option, "Rescue another member, or rescue this one from a backup");
 }
 
 static Error *advise_on_quota(const Work *w) {
@@ -52,7 +52,9 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         if (restore_backup(w))
                 return restore_trial(w, NULL).advice(w, h, fault);
         if (fault == TRIAL_DAMAGED)
-                return advise_on_damage(&facts);
+                return error_new("This member's data is damaged", advise_other_data(w, &facts));
+        if (fault == TRIAL_EMPTY)
+                return error_new("", advise_other_data(w, &facts));
         if (fault == TRIAL_DATABASE_AHEAD)
                 return advise_on_short_log(w, &facts);
         if (fault == TRIAL_FULL)
@@ -70,7 +72,7 @@ static int stage_backup(Work *w, Error **reterr) {
 }
 
 static int rescue_try_apply(void *world, Error **reterr) {
-        Trial trial = { .has_own_data = is_survivor, .writes = true };
+        Trial trial = { .has_own_data = is_survivor, .needs_keys = true, .writes = true };
         Work *w = world;
         int r;
 

@@ -433,6 +433,28 @@ class RescueSecond(RescueCase):
         return done.stdout + done.stderr
 
 
+class RescueWiped(RescueCase):
+    """The survivor's data was deleted, and its etcd has created a new database."""
+
+    seconds = 70
+    lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same"}}
+
+    def test_refusal_leads_to_the_backup(self):
+        self.key("/before", "the backup")
+        self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
+        self.lab.cut_power("dh2")
+        self.lab.exec("dh1", ["sh", "-c", "systemctl stop dh-etcd; rm -r /var/lib/etcd/dh/*/member; "
+                              "systemctl start --no-block dh-etcd"])
+        self.wait("etcd has a new log", lambda: list(self.lab.host("dh1").path("/var/lib/etcd/dh").glob("*/member/wal")))
+
+        output = self.rescue(YES, expect=REFUSED)
+        self.assertIn("this member has lost its data", output)
+
+        options = re.search(rf"dhetcd rescue (--from-snapshot=\w+ {YES})", output)[1].split()
+        self.rescued_by(self.rescue(*options))
+        self.assertEqual(self.key("/before"), "the backup")
+
+
 class RescueBesideLearner(RescueCase):
     """An old voter dies while a learner runs. This etcd gives neither member list nor status without a quorum."""
 
