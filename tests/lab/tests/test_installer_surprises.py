@@ -32,7 +32,7 @@ class InstallerSurprises(SiteCase):
     def test_rollback_covers_cluster_cnf(self):
         before = self.lab.read("dh1", CNF)
         self.said("cancel", self.begin_and_hold("hang"))
-        self.assertEqual([task["id"] for task in self.ended()["next_steps"]][-1], "repeat")
+        self.assertEqual([task["id"] for task in self.ended()["next_steps"]][-1], "grow")
         self.assertEqual((self.lab.read("dh1", CNF), self.cnf_commands()), (before, []))
         self.assertIn("prepare-installer", [s["step"] for s in self.shown()["steps"] if s["state"] == "undone"])
 
@@ -43,8 +43,7 @@ class InstallerSurprises(SiteCase):
         job = self.ended()
         self.assertEqual((job["state"], len(self.cnf_commands())), ("rolled-back", 1))
         self.lab.fix("dh1")
-        self.typed(next(task["command"] for task in job["next_steps"] + job["give_up_steps"]
-                        if task["id"] == "cnf-remove"))
+        self.typed(job["give_up_steps"][-1]["command"])
         self.assertEqual(self.lab.read("dh1", CNF), before)
 
         self.lab.break_script("dh1", "config_generator", "fail")
