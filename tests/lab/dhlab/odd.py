@@ -249,9 +249,13 @@ def removed_and_back(s: Scene) -> None:
     wait_until("the host has learned of its removal",
                lambda: s.sh("systemctl is-enabled dh-etcd || true", s.members[-1]).strip() == "disabled", 120, every=1)
     wait_until("it is unlocked", lambda: not s.members[-1].path("/var/lib/dhetcd/host/lock.json").exists(), 60)
-    history = s.members[0].path("/var/lib/dhetcd/history-state.json")
-    wait_until("the first member has heard from it",
-               lambda: history.exists() and json.loads(history.read_text()).get("heard"), 60)
+
+    def has_heard() -> bool:
+        """A member looks for a removed host only when its timer starts this unit."""
+        s.sh("systemctl start dhetcd-history", s.members[0])
+        return bool(json.loads(s.members[0].read("/var/lib/dhetcd/history-state.json")).get("heard"))
+
+    wait_until("the first member has heard from it", has_heard, 60, every=2)
 
 
 @state()
