@@ -123,8 +123,19 @@ class Cell:
             need(self.operator.obey("dh1", answer.command), "it fails although the host is back")
             return "hand"
 
-        need(self.operator.follow(answer) or self.was_done_otherwise(), "the printed commands do not lead to success")
-        return "led"
+        if self.operator.follow(answer) or self.was_done_otherwise():
+            return "led"
+
+        need(self.waits_for(off), "the printed commands do not lead to success")
+        self.boot(off)
+        need(self.operator.obey("dh1", answer.command) or self.was_done_otherwise(), "it fails although the host is back")
+        return "hand"
+
+    def waits_for(self, off: list[Host]) -> bool:
+        """Returns whether the job cannot do without a host that is off, and the last refusal has named that host."""
+        refusals = [answer.text for answer in self.operator.answers if answer.state == "refused"]
+        return (self.kind in ("replace-install", "replace-same") and bool(off and refusals) and
+                all(host.name in refusals[-1] or host.address in refusals[-1] for host in off))
 
     def check_success(self, wrote: bool) -> None:
         self.check_unlocked()
