@@ -128,7 +128,10 @@ class Cell:
 
         need(self.waits_for(off), "the printed commands do not lead to success")
         self.boot(off)
-        need(self.operator.obey("dh1", answer.command) or self.was_done_otherwise(), "it fails although the host is back")
+        if any(verb_of(one.command) == "remove" and one.code == 0 for one in self.operator.answers):
+            self.scene.wait_for_removed(off[0])
+        need(self.operator.obey("dh1", answer.command) or self.was_done_otherwise(),
+             "it fails although the host is back")
         return "hand"
 
     def waits_for(self, off: list[Host]) -> bool:

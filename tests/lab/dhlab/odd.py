@@ -60,6 +60,18 @@ class Scene:
     def fail_to_start(self, meanwhile: str) -> None:
         self.sh(f"systemctl stop dh-etcd; {meanwhile}; ! systemctl start dh-etcd")
 
+    def wait_for_removed(self, host: Host) -> None:
+        """Waits until a host that was removed while it was off knows that, and the first member has heard from it."""
+        def has_heard() -> bool:
+            # A member looks for a removed host only when its timer starts this unit.
+            self.sh("systemctl start dhetcd-history", self.members[0])
+            return bool(json.loads(self.members[0].read("/var/lib/dhetcd/history-state.json")).get("heard"))
+
+        wait_until("the host has learned of its removal",
+                   lambda: self.sh("systemctl is-enabled dh-etcd || true", host).strip() == "disabled", 120, every=1)
+        wait_until("it is unlocked", lambda: not host.path("/var/lib/dhetcd/host/lock.json").exists(), 60)
+        wait_until("the first member has heard from it", has_heard, 60, every=2)
+
     def reissue(self, hosts: list[Host], pattern: str, options: str) -> None:
         """Has the CA sign the same certificates again."""
         files = [(host, path) for host in hosts for path in self.sh(f"ls {pattern} || true", host).split()]
@@ -246,16 +258,7 @@ def removed_and_back(s: Scene) -> None:
     member_off(s)
     s.members[0].exec(["dhetcd", "remove", "--yes", s.members[-1].address], timeout=300)
     s.lab.boot(s.members[-1].name)
-    wait_until("the host has learned of its removal",
-               lambda: s.sh("systemctl is-enabled dh-etcd || true", s.members[-1]).strip() == "disabled", 120, every=1)
-    wait_until("it is unlocked", lambda: not s.members[-1].path("/var/lib/dhetcd/host/lock.json").exists(), 60)
-
-    def has_heard() -> bool:
-        """A member looks for a removed host only when its timer starts this unit."""
-        s.sh("systemctl start dhetcd-history", s.members[0])
-        return bool(json.loads(s.members[0].read("/var/lib/dhetcd/history-state.json")).get("heard"))
-
-    wait_until("the first member has heard from it", has_heard, 60, every=2)
+    s.wait_for_removed(s.members[-1])
 
 
 @state()
