@@ -6,6 +6,25 @@
 
 #include "inspect/checks/check.h"
 
+/* Returns whether a command has a $ or a ` that is neither between single quotes nor escaped. */
+static bool shell_would_expand(const char *command) {
+        char quote = '\0';
+
+        for (const char *c = command; *c; c++) {
+                if (*c == quote)
+                        quote = '\0';
+                else if (quote == '\'')
+                        continue;
+                else if (*c == '$' || *c == '`')
+                        return true;
+                else if (*c == '\\' && c[1])
+                        c++;
+                else if (!quote && (*c == '\'' || *c == '"'))
+                        quote = *c;
+        }
+        return false;
+}
+
 static void check_findings(const View *v, Moment moment) {
         _cleanup_(findings_done) Findings findings = {};
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -16,8 +35,7 @@ static void check_findings(const View *v, Moment moment) {
                 FindingRecord record;
 
                 MUST(fuzz_is_printable(f->evidence->text));
-                /* Nothing of the answer becomes a part of a command that a shell would expand. */
-                MUST(!f->command || !strpbrk(f->command->text, "$`"));
+                MUST(!f->command || !shell_would_expand(f->command->text));
 
                 record = finding_to_record(f, &pool);
                 json = finding_record_write(&record);
