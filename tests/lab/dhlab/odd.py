@@ -65,7 +65,8 @@ class Scene:
         def has_heard() -> bool:
             # A member looks for a removed host only when its timer starts this unit.
             self.sh("systemctl start dhetcd-history", self.members[0])
-            return bool(json.loads(self.members[0].read("/var/lib/dhetcd/history-state.json")).get("heard"))
+            state = self.members[0].path("/var/lib/dhetcd/history-state.json")
+            return state.exists() and bool(json.loads(state.read_text()).get("heard"))
 
         wait_until("the host has learned of its removal",
                    lambda: self.sh("systemctl is-enabled dh-etcd || true", host).strip() == "disabled", 120, every=1)
