@@ -228,6 +228,9 @@ static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAn
                 return refuse_member(w, kind, h, answer, reterr);
         if (kind->start_only)
                 return 0;
+        if (kind->needs_keys && answer->untried)
+                return fail(reterr, -ENODATA, "%s: its etcd starts in a trial, but cannot be read: %s", h->address,
+                            SHORT(answer->untried), advise("To diagnose the cluster, run", "dhetcd doctor"));
 
         if (answer->untried)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,

@@ -192,9 +192,42 @@ static int set_credentials(TrialInput *input, Error **reterr) {
         return 0;
 }
 
+/* Sets what the root client trusts, if anything. A member's own data must be read even if dhetcd may not read its
+ * certificate. The job then verifies that with the CAs of config.yaml and CAFile=, and so does the trial. */
+static int set_trust(const MemberTls *tls, TrialInput *input, Error **reterr) {
+        _cleanup_free_ char *of_clients = NULL, *of_peers = NULL, *configured = NULL;
+        _cleanup_(config_freep) Config *config = NULL;
+        const PortTls *port = &tls->client;
+        int r;
+
+        if (port->chain.n > 0) {
+                input->trust =
+                        pool_take(&input->pool, certificates_format(port->anchor.n > 0 ? &port->anchor : &port->chain));
+                return 0;
+        }
+        if (!input->request.own_data)
+                return 0;
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        if (config->etcd_ca_file) {
+                r = read_file(config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &configured, NULL);
+                if (r < 0)
+                        return fail_to_read(reterr, r, config->etcd_ca_file, PEM_SIZE_MAX);
+        }
+
+        of_clients = certificates_format(&port->trust);
+        of_peers = certificates_format(&tls->peer.trust);
+        if (*of_clients || *of_peers || configured)
+                input->trust = pool_format(&input->pool, "%s%s%s", of_clients, of_peers, configured ?: "");
+        return 0;
+}
+
 /* The private network has no name server. So the root client connects where etcd listens, and expects a name by which
  * the job will call the member. */
-static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialInput *input, const char **ret_untried,
+static int set_client_port(const ConfigYaml *config, const MemberTls *tls, TrialInput *input, const char **ret_untried,
                            Error **reterr) {
         char host[HOST_MAX];
         uint16_t port;
@@ -204,19 +237,22 @@ static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialIn
         if (r < 0)
                 return r;
 
-        if (tls->verifies && !input->cert_file) {
+        r = set_trust(tls, input, reterr);
+        if (r < 0)
+                return r;
+
+        if (tls->client.verifies && !input->cert_file) {
                 *ret_untried = "etcd asks for a client certificate, and the host has no root client";
                 return 0;
         }
-        if (tls->chain.n == 0 || !find_url(config->listen_client_urls, NULL, host, &port)) {
-                *ret_untried = "config.yaml has no client port with a certificate";
+        if (!input->trust || !find_url(config->listen_client_urls, NULL, host, &port)) {
+                *ret_untried = "config.yaml has no client port with a certificate that dhetcd may read";
                 return 0;
         }
 
-        input->trust = pool_take(&input->pool, certificates_format(tls->anchor.n > 0 ? &tls->anchor : &tls->chain));
         input->client_url = pool_take(
                 &input->pool, address_url(streq(host, "0.0.0.0") || streq(host, "::") ? "127.0.0.1" : host, port));
-        if (find_url(config->advertise_client_urls, &tls->chain, host, &port) ||
+        if (find_url(config->advertise_client_urls, &tls->client.chain, host, &port) ||
             find_url(config->initial_advertise_peer_urls, NULL, host, &port))
                 input->server_name = pool_text(&input->pool, host);
         return 0;
@@ -241,7 +277,7 @@ static int set_ports(const ConfigYaml *config, TrialInput *input, const char **r
             strv_contains(input->request.addresses, host))
                 input->peer_url = pool_take(&input->pool, address_url(host, port));
 
-        return set_client_port(config, &tls.client, input, ret_untried, reterr);
+        return set_client_port(config, &tls, input, ret_untried, reterr);
 }
 
 /* ---- the unit ---- */
