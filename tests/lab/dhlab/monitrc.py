@@ -11,6 +11,8 @@ PROGRAM = "/usr/illumon/latest/bin/dh_process"
 RUN = "/run/deephaven"
 ENVOY_PORT = 8000  # dh_process listens there under that name.
 
+# monit 5.34.3 hangs if its new HTTP thread receives the SIGCHLD of the first start program before the main thread has
+# recorded that child. With the signal blocked from the start, only the main thread ever unblocks it.
 UNIT = """\
 [Unit]
 Description=monit, which supervises Deephaven's processes
@@ -18,7 +20,8 @@ After=network.target
 
 [Service]
 User=irisadmin
-ExecStart=/usr/bin/monit -I
+ExecStart=/usr/bin/env --block-signal=CHLD /usr/bin/monit -I
+SyslogIdentifier=monit
 RuntimeDirectory=deephaven
 RuntimeDirectoryPreserve=yes
 
