@@ -36,9 +36,10 @@ class OddBackups(BadDayCase):
         backup = self.backup()
         self.scene.fail_to_start(f"dd if=/dev/urandom of={odd.DATA}/member/snap/db bs=4096 count=2 conv=notrunc")
         self.assertRegex(self.findings("data-damaged")[0]["command"], f"^dhetcd restore {backup}")
+        advised = f"rescue --from-snapshot={backup} --yes-i-lose-quorum"
         self.assertRegex(self.run_dhetcd("rescue", "--yes-i-lose-quorum", expect=REFUSED),
-                         f"(?s)invalid database.*dhetcd restore {backup}")
-        self.run_dhetcd("rescue", "--yes-i-lose-quorum", f"--from-snapshot={backup}")
+                         f"invalid database.*: dhetcd {advised}\n")
+        self.run_dhetcd(*advised.split())
         self.assert_restored(1)
 
     def test_2_empty_open_and_with_an_alarm(self):
