@@ -111,6 +111,9 @@ class OldData(AnswersCase):
     def test_1_11_0(self):
         self.check("1.11.0")
 
+    def test_2_0_0(self):
+        self.check("2.0.0")
+
 
 if __name__ == "__main__":
     unittest.main()
