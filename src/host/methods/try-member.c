@@ -172,14 +172,9 @@ static bool find_url(const char *urls, const Certificates *chain, char ret_host[
         return false;
 }
 
-static int set_credentials(TrialInput *input, Error **reterr) {
-        _cleanup_(config_freep) Config *config = NULL;
+static int set_credentials(const Config *config, TrialInput *input, Error **reterr) {
         _cleanup_free_ char *cert = NULL, *key = NULL;
         int r;
-
-        r = config_load(NULL, &config, NULL, reterr);
-        if (r < 0)
-                return r;
 
         if (path_exists(DH_ROOT_CLIENT_DIR) > 0) {
                 r = client_credentials_find(DH_ROOT_CLIENT_DIR, &cert, &key, reterr);
@@ -194,9 +189,8 @@ static int set_credentials(TrialInput *input, Error **reterr) {
 
 /* Sets what the root client trusts, if anything. A member's own data must be read even if dhetcd may not read its
  * certificate. The job then verifies that with the CAs of config.yaml and CAFile=, and so does the trial. */
-static int set_trust(const MemberTls *tls, TrialInput *input, Error **reterr) {
+static int set_trust(const Config *config, const MemberTls *tls, TrialInput *input, Error **reterr) {
         _cleanup_free_ char *of_clients = NULL, *of_peers = NULL, *configured = NULL;
-        _cleanup_(config_freep) Config *config = NULL;
         const PortTls *port = &tls->client;
         int r;
 
@@ -207,10 +201,6 @@ static int set_trust(const MemberTls *tls, TrialInput *input, Error **reterr) {
         }
         if (!input->request.own_data)
                 return 0;
-
-        r = config_load(NULL, &config, NULL, reterr);
-        if (r < 0)
-                return r;
 
         if (config->etcd_ca_file) {
                 r = read_file(config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &configured, NULL);
@@ -229,15 +219,20 @@ static int set_trust(const MemberTls *tls, TrialInput *input, Error **reterr) {
  * the job will call the member. */
 static int set_client_port(const ConfigYaml *config, const MemberTls *tls, TrialInput *input, const char **ret_untried,
                            Error **reterr) {
+        _cleanup_(config_freep) Config *settings = NULL;
         char host[HOST_MAX];
         uint16_t port;
         int r;
 
-        r = set_credentials(input, reterr);
+        r = config_load(NULL, &settings, NULL, reterr);
         if (r < 0)
                 return r;
 
-        r = set_trust(tls, input, reterr);
+        r = set_credentials(settings, input, reterr);
+        if (r < 0)
+                return r;
+
+        r = set_trust(settings, tls, input, reterr);
         if (r < 0)
                 return r;
 
