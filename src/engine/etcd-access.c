@@ -127,11 +127,16 @@ static int fetch_certificate(Work *w, const char *name, Error **reterr) {
         r = list_of_member(&facts, &list, reterr);
         if (r < 0)
                 return r;
-        if (list.n == 0 && facts.config_error)
+
+        /* Even without the member's certificate, the CAs in its files may verify it. */
+        r = add_trusted(w, &list, reterr);
+        if (r < 0)
+                return r;
+        if (facts.config_error)
                 return fail(reterr, -ENOKEY, "%s: %s", host, facts.config_error);
-        if (list.n == 0)
+        if (!facts.tls || streq(facts.tls->client.chain ?: "", ""))
                 return fail(reterr, -ENOKEY, "%s reports no certificate", host);
-        return add_trusted(w, &list, reterr);
+        return 0;
 }
 
 static bool is_peer_url(const Work *w, const char *url, uint16_t port) {

@@ -471,7 +471,7 @@ static bool is_unknown_certificate(CURLcode code) {
 }
 
 int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
-        _cleanup_free_ Error *why = NULL, *why_unknown = NULL;
+        _cleanup_free_ Error *why = NULL, *why_unknown = NULL, *why_again = NULL;
         CURLcode code = CURLE_OK;
         uint64_t begun;
         int r;
@@ -484,9 +484,14 @@ int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
 
         /* The handshake has failed, so the server has not seen the request. */
         begun = now_boot();
-        if (ch->tls.on_unknown_certificate(ch->endpoint, ch->tls.userdata, &why_unknown) < 0)
-                return fail(reterr, r, "%s%s%s", CAUSE(why, r), why_unknown ? "; " : "", why_unknown);
+        (void) ch->tls.on_unknown_certificate(ch->endpoint, ch->tls.userdata, &why_unknown);
         if (t->deadline > begun)
                 t->deadline = deadline_after(t->deadline - begun);
-        return transfer_once(ch, t, &code, reterr);
+
+        r = transfer_once(ch, t, &code, &why_again);
+        if (r >= 0)
+                return r;
+        if (!why_unknown || !is_unknown_certificate(code))
+                return fail_with(reterr, r, why_again);
+        return fail(reterr, r, "%s; %s", CAUSE(why_again, r), why_unknown);
 }

@@ -17,8 +17,8 @@
 
 typedef struct GrpcChannel GrpcChannel;
 
-/* Called when the certificate of a server is not accepted. It may add to the CA file; then the call is tried once more,
- * with the time that it had. On failure, *reterr says why nothing could be added. */
+/* Called when the certificate of a server is not accepted. It may add to the CA file, even if it fails. The call is
+ * then tried once more, with the time that it had. If the certificate is still not accepted, *reterr explains why. */
 typedef int (*GrpcOnUnknownCertificate)(const char *endpoint, void *userdata, Error **reterr);
 
 typedef struct GrpcTls {

@@ -455,29 +455,58 @@ class RescueWiped(RescueCase):
         self.assertEqual(self.key("/before"), "the backup")
 
 
-class RescueLinkedCertificate(RescueCase):
+class LinkedCertificateCase(RescueCase):
     """The client port's cert-file is a link of the user etcd to a file of root. etcd follows it, but dhetcd must not."""
 
-    seconds = 70
-    lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same"}}
-
-    def sh(self, script):
-        self.lab.exec("dh1", ["sh", "-ec", script])
-
-    def test_only_a_member_with_data_is_rescued(self):
+    def setUp(self):
+        super().setUp()
         self.key("/before", "the failure")
         self.lab.cut_power("dh2")
         path = re.search(r"client-transport-security:.*?cert-file: (\S+)", self.lab.read("dh1", CONFIG), re.DOTALL)[1]
         self.sh(f"install -m 0644 {path} /etc/ssl/etcd.crt; ln -sf /etc/ssl/etcd.crt {path}; chown -h etcd {path}")
-        self.lab.write("dh1", CONF, "[etcd]\nCAFile=/etc/ssl/etcd.crt\n")
 
+    def sh(self, script):
+        self.lab.exec("dh1", ["sh", "-ec", script])
+
+    def check_refused_until_named(self, cause):
+        """The refusal leads to the doctor, and the doctor to CAFile=."""
+        self.assertRegex(self.rescue(YES, expect=REFUSED), f"{cause}.*run: dhetcd doctor")
+        self.assertIn("name the member's CA as CAFile=", self.dhetcd("doctor").stdout)
+        self.lab.write("dh1", CONF, "[etcd]\nCAFile=/etc/ssl/etcd.crt\n")
+        self.rescued_by(self.rescue(YES))
+        self.assertEqual(self.key("/before"), "the failure")
+
+
+class RescueLinkedCertificate(LinkedCertificateCase):
+    """The CA in config.yaml verifies the certificate."""
+
+    seconds = 70
+    lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same"}}
+
+    def test_only_a_member_with_data_is_rescued(self):
         self.sh("systemctl stop dh-etcd; mv /var/lib/etcd/dh/*/member /var/lib/; systemctl start --no-block dh-etcd")
         self.wait("etcd has a new log", lambda: list(self.lab.host("dh1").path("/var/lib/etcd/dh").glob("*/member/wal")))
         self.assertIn("this member has lost its data", self.rescue(YES, expect=REFUSED))
 
         self.sh("systemctl stop dh-etcd; cd /var/lib/etcd/dh/*/member/..; rm -r member; mv /var/lib/member .")
-        self.rescued_by(self.rescue(YES))
+        self.rescued_by(self.rescue(YES, "--compact"))
         self.assertEqual(self.key("/before"), "the failure")
+
+
+class RescueLinkedCertificateOtherCa(LinkedCertificateCase):
+    seconds = 100
+    lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same", "tls": "two-cas"}}
+
+    def test_refused_until_the_ca_is_named(self):
+        self.check_refused_until_named("unable to get local issuer certificate")
+
+
+class RescueLinkedCertificateNoCa(LinkedCertificateCase):
+    seconds = 100
+    lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same", "tls": "auto-tls"}}
+
+    def test_refused_until_the_ca_is_named(self):
+        self.check_refused_until_named("starts in a trial, but cannot be read")
 
 
 class RescueBesideLearner(RescueCase):
