@@ -33,7 +33,7 @@ class Event(typing.NamedTuple):
 def program() -> pathlib.Path:
     """Maven's folder `target`. Raises CannotRun where this machine cannot build or run it."""
     if not shutil.which("java"):
-        raise CannotRun("the jetcd client needs Java 17 or later, which is not installed")
+        raise CannotRun("the jetcd client needs Java 25 or later, which is not installed")
     return built.folder("jetcd", [SOURCES / "pom.xml", *SOURCES.glob("src/*.java")], build) / "target"
 
 
