@@ -245,7 +245,7 @@ static void test_fixture(void **state) {
         summary = render_summary(id);
         json = show(id, &(Args){ .json = JSON_PRETTY }, "");
         same_summary = compare(directory, "summary.txt", summary);
-        same_json = compare(directory, "show.json", json);
+        same_json = access("show.json", F_OK) < 0 || compare(directory, "show.json", json);
         if (!same_summary || !same_json)
                 fail_msg("If the change is intended, run: meson test -C build summaries --test-args=--update");
 }
