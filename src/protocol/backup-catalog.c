@@ -5,6 +5,7 @@
 #include "basic/string-util.h"
 
 #define CLOCKS_DIFFER_MAX (86400 * USEC_PER_SEC)
+#define SAVING_MAX (3600 * USEC_PER_SEC)
 
 /* clang-format off */
 DEFINE_RECORD(BackupDescription, backup_description,
@@ -31,6 +32,7 @@ DEFINE_RECORD(StoredBackup, stored_backup,
         FIELD(age_usec),
         FIELD(mtime_usec),
         FIELD(has_configuration),
+        FIELD(was_verified),
         FIELD(stray));
 
 DEFINE_RECORD(StoredBackups, stored_backups,
@@ -66,10 +68,28 @@ bool backup_is_verified_night(const BackupDescription *d) {
         return d->verified && streq(d->reason, BACKUP_NIGHTLY);
 }
 
+bool backup_is_misdated(const StoredBackup *b) {
+        return b->mtime_usec > b->about.usec + SAVING_MAX || b->about.usec > b->mtime_usec + SAVING_MAX;
+}
+
+bool backup_is_copy_of(const StoredBackup *a, const StoredBackup *b) {
+        if (!a->about.sha256 || !b->about.sha256)
+                return true;
+        return streq(a->about.sha256, b->about.sha256) || a->about.usec == b->about.usec;
+}
+
 bool backup_can_replace(const StoredBackup *good, const StoredBackup *copy) {
-        if (!backup_is_verified_night(&good->about))
+        const BackupDescription *right = &good->about, *d = &copy->about;
+
+        if (!backup_is_verified_night(right) || good->stray || !backup_is_copy_of(good, copy))
                 return false;
-        return !copy->about.verified || (good->has_configuration && !copy->has_configuration);
+        if (!backup_is_verified_night(d) || (good->has_configuration && !copy->has_configuration))
+                return true;
+
+        /* No checksum covers these fields of the description. */
+        if (right->cluster_id && !streq(right->cluster_id, d->cluster_id))
+                return true;
+        return right->usec != d->usec && backup_is_misdated(copy) && !backup_is_misdated(good);
 }
 
 StoredBackup *stored_backups_find(const StoredBackups *list, const char *job) {

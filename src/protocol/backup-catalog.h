@@ -43,11 +43,18 @@ typedef struct StoredBackup {
         uint64_t age_usec;   /* for how long the host has had it, by that host's own clock */
         uint64_t mtime_usec; /* of its etcd.snapshot; equal on hosts that share one file */
         bool has_configuration;
+        bool was_verified; /* it has passed a verification, even if it is damaged now */
         bool stray; /* it is another installation's, or dated more than a day ahead of the host's clock */
 } StoredBackup;
 DECLARE_RECORD_PART(StoredBackup, stored_backup);
 
-/* Returns whether `good` is a verified nightly backup, and `copy`, with the same ID, is damaged or incomplete. */
+/* Returns whether the date in the description disagrees with the modification time of the data. */
+bool backup_is_misdated(const StoredBackup *b);
+
+/* Returns whether two backups with one ID are copies of each other, even if one description is damaged. */
+bool backup_is_copy_of(const StoredBackup *a, const StoredBackup *b);
+
+/* Returns whether `good` is a verified nightly backup, and `copy` is a damaged or incomplete copy of it. */
 bool backup_can_replace(const StoredBackup *good, const StoredBackup *copy);
 
 /* The answer to ListBackups of org.dhetcd1.Host. */

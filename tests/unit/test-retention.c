@@ -7,8 +7,8 @@
 #define MONDAY (1704110400 * USEC_PER_SEC)
 #define HOUR (3600 * USEC_PER_SEC)
 
-/* A letter is a backup: verified, unverified, held, manual, of another cluster, or tonight's.
- * A dot is one that has expired. */
+/* A letter is a backup: verified, unverified, held, manual, of another cluster, or tonight's. "d" was damaged
+ * after its verification, and "e" and "l" have a much earlier or later date in their description. A dot is one that has expired. */
 static void assert_kept(const char *backups, uint64_t interval, unsigned days, unsigned weeks, const char *expected) {
         StoredBackup items[64];
         StoredBackups all = { .items = items, .n_items = strlen(backups) };
@@ -16,15 +16,22 @@ static void assert_kept(const char *backups, uint64_t interval, unsigned days, u
         char kept[65] = "";
 
         assert_return_code(setenv("TZ", "UTC", 1), errno);
-        for (size_t i = 0; i < all.n_items; i++)
+        for (size_t i = 0; i < all.n_items; i++) {
+                items[i] = (StoredBackup){ .mtime_usec = MONDAY + i * interval, .was_verified = backups[i] != 'u' };
                 items[i].about = (BackupDescription){
                         .job = backups[i] == 't' ? "00000001" : "0badcafe",
                         .reason = backups[i] == 'm' ? BACKUP_MANUAL : BACKUP_NIGHTLY,
                         .cluster_id = backups[i] == 'o' ? "other" : "ours",
                         .usec = MONDAY + i * interval,
-                        .verified = backups[i] != 'u',
+                        .verified = backups[i] != 'u' && backups[i] != 'd',
+                        .damaged = backups[i] == 'd',
                         .held = backups[i] == 'h',
                 };
+                if (backups[i] == 'e')
+                        items[i].about.usec -= 9000 * HOUR;
+                if (backups[i] == 'l')
+                        items[i].about.usec += 9000 * HOUR;
+        }
 
         retention_choose(&all,
                          &(Retention){ .days = days, .weeks = weeks, .cluster_id = "ours", .tonight = "00000001" },
@@ -52,11 +59,51 @@ static void test_dates_in_the_future(void **state) {
         assert_kept("tvvvv", 24 * HOUR, 3, 0, "t.vvv");
 }
 
+static void test_damage_shortens_no_life(void **state) {
+        assert_kept("vvvvvvvvvvvvvvvvvvvvdvvvvvvvvvvvvvvvvvvt", 24 * HOUR, 7, 4,
+                    "...................vd......v.....vvvvvvt");
+        assert_kept("vdvvvt", 24 * HOUR, 3, 0, "...vvt");
+        assert_kept("vvvddt", 24 * HOUR, 3, 0, ".vvddt");
+        assert_kept("vvvevt", 24 * HOUR, 3, 0, "..vevt");
+        assert_kept("vvvlvt", 24 * HOUR, 3, 0, "..vlvt");
+}
+
+static void test_which_copy_is_replaced(void **state) {
+        const StoredBackup good = {
+                .about = { .reason = BACKUP_NIGHTLY, .cluster_id = "a", .usec = MONDAY, .sha256 = "1", .verified = true },
+                .mtime_usec = MONDAY,
+        };
+        StoredBackup copy = good;
+
+        copy.mtime_usec += 100 * HOUR; /* Somebody has moved the directory to another disk. */
+        assert_false(backup_can_replace(&good, &copy));
+
+        copy = good;
+        copy.about.usec -= 100 * HOUR;
+        assert_true(backup_can_replace(&good, &copy));
+        assert_false(backup_can_replace(&copy, &good));
+
+        copy = good;
+        copy.about.cluster_id = "b";
+        copy.stray = true;
+        assert_true(backup_can_replace(&good, &copy));
+        assert_false(backup_can_replace(&copy, &good));
+
+        copy = good;
+        copy.about.sha256 = "2";
+        copy.about.verified = false;
+        assert_true(backup_can_replace(&good, &copy));
+        copy.about.usec++; /* This is another backup with the same ID. */
+        assert_false(backup_can_replace(&good, &copy));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_days_and_weeks),
                 cmocka_unit_test(test_what_is_never_displaced),
                 cmocka_unit_test(test_dates_in_the_future),
+                cmocka_unit_test(test_damage_shortens_no_life),
+                cmocka_unit_test(test_which_copy_is_replaced),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

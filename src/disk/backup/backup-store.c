@@ -19,6 +19,7 @@
 #include "protocol/job-record.h"
 
 #define DESCRIPTION "description.json"
+#define DAMAGED "damaged" /* an empty file, which a full disk usually still accepts */
 #define PARTIAL ".partial-"
 #define PARTIAL_SECONDS 3600 /* a younger partial folder may be in use, also by a host that shares the directory */
 #define AHEAD_MAX (24 * 3600 * USEC_PER_SEC)
@@ -99,21 +100,26 @@ static int read_description(const char *snapshot, Pool **pool, BackupDescription
 
 static void read_backup(const BackupStore *s, const char *job, const char *snapshot, const struct stat *st, Pool **pool,
                         StoredBackup *ret) {
-        _cleanup_free_ char *configuration = backup_path_beside(snapshot, BACKUP_CONFIGURATION);
+        _cleanup_free_ char *configuration = backup_path_beside(snapshot, BACKUP_CONFIGURATION),
+                            *mark = backup_path_beside(snapshot, DAMAGED);
         uint64_t stored = (uint64_t) st->st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st->st_mtim.tv_nsec / 1000;
         uint64_t now = now_real();
+        int r;
 
         *ret = (StoredBackup){ .path = pool_strdup(pool, snapshot),
                                .age_usec = now > stored ? now - stored : stored - now,
                                .mtime_usec = stored };
-        if (read_description(snapshot, pool, &ret->about) < 0 || !streq(ret->about.job, job)) {
+        r = read_description(snapshot, pool, &ret->about);
+        if (r < 0 || !streq(ret->about.job, job)) {
                 ret->about = describe_by_job(s, job, pool);
+                ret->about.damaged |= r != -ENOENT;
                 ret->about.usec = stored;
                 ret->about.bytes = (uint64_t) st->st_size;
         }
 
         ret->has_configuration = path_exists(configuration) > 0;
-        if (ret->about.bytes != (uint64_t) st->st_size) {
+        ret->was_verified = ret->about.verified || ret->about.ready;
+        if (ret->about.damaged || ret->about.bytes != (uint64_t) st->st_size || path_exists(mark) > 0) {
                 ret->about.damaged = true;
                 ret->about.verified = false;
         }
@@ -216,10 +222,12 @@ bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
         const StoredBackup *last;
         StoredBackup b;
 
-        if (backup_store_find(s, job, &pool, &b) < 0 || !backup_is_verified(&b.about))
+        if (backup_store_find(s, job, &pool, &b) < 0 || !b.was_verified || streq(b.about.reason, BACKUP_REPLACED))
                 return false;
         backup_store_list(s, &all);
         last = stored_backups_newest(&all, backup_is_verified);
+        if (last && b.about.damaged)
+                return last->about.usec < b.about.usec;
         return !last || streq(last->about.job, job);
 }
 
@@ -229,6 +237,30 @@ int backup_store_describe(const char *snapshot, const BackupDescription *d, Erro
         _cleanup_free_ char *path = backup_path_beside(snapshot, DESCRIPTION);
 
         return backup_description_save(path, d, reterr);
+}
+
+int backup_store_mark_damaged(const char *snapshot, bool damaged, Error **reterr) {
+        _cleanup_free_ char *path = backup_path_beside(snapshot, DAMAGED);
+        int r;
+
+        if (path_exists(path) == damaged)
+                return 0;
+
+        r = damaged ? write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1) : unlink_durable(path);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be %s: %s", path, damaged ? "created" : "removed", strerror(-r));
+        return 0;
+}
+
+int backup_store_mark_held(const char *snapshot, Error **reterr) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        BackupDescription d;
+
+        if (read_description(snapshot, &pool, &d) < 0)
+                return 0; /* A backup without a description never expires. */
+
+        d.held = true;
+        return backup_store_describe(snapshot, &d, reterr);
 }
 
 static int make_private_folder(const BackupStore *s, const char *folder, Error **reterr) {

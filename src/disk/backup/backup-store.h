@@ -38,6 +38,11 @@ char *backup_path_beside(const char *snapshot, const char *name);
 
 int backup_store_describe(const char *snapshot, const BackupDescription *d, Error **reterr) _must_check_;
 
+/* Records whether a backup has failed the comparison with its checksums. The description stays as it is, so a backup
+ * that passes a later check has its former state again. */
+int backup_store_mark_damaged(const char *snapshot, bool damaged, Error **reterr) _must_check_;
+int backup_store_mark_held(const char *snapshot, Error **reterr) _must_check_;
+
 /* Makes DIRECTORY/JOB for a backup that lives as long as its job's record, and returns its path. */
 int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, Error **reterr) _must_check_;
 

@@ -12,6 +12,11 @@ typedef struct Periods {
         unsigned n;
 } Periods;
 
+typedef struct Candidate {
+        BackupDescription about;
+        bool *expired;
+} Candidate;
+
 static int64_t local_day(uint64_t usec) {
         time_t seconds = (time_t) (usec / USEC_PER_SEC);
         struct tm tm = {};
@@ -28,12 +33,12 @@ static bool enter_period(Periods *p, int64_t period, unsigned max) {
         return ++p->n <= max;
 }
 
-static void choose_among(const StoredBackups *all, size_t begin, size_t end, const Retention *keep, bool expired[]) {
+static void keep_among(const Candidate all[], size_t begin, size_t end, const Retention *keep) {
         unsigned verified = 0, unverified = 0;
         Periods days = {}, weeks = {};
 
         for (size_t i = end; i-- > begin;) {
-                const BackupDescription *d = &all->items[i].about;
+                const BackupDescription *d = &all[i].about;
                 int64_t day = local_day(d->usec);
                 bool kept = d->held || streq(d->job, keep->tonight);
 
@@ -45,24 +50,55 @@ static void choose_among(const StoredBackups *all, size_t begin, size_t end, con
                         kept |= enter_period(&weeks, (day + 3) / 7, keep->weeks); /* 1970 began on a Thursday */
                 } else
                         kept |= ++unverified <= keep->days && verified < keep->days;
-                expired[i] = !kept;
+                if (kept)
+                        *all[i].expired = false;
         }
 }
 
-void retention_choose(const StoredBackups *all, const Retention *keep, bool expired[]) {
+static int compare_candidates(const void *first, const void *second) {
+        const Candidate *a = first, *b = second;
+
+        if (a->about.usec == b->about.usec)
+                return strcmp(a->about.job, b->about.job);
+        return a->about.usec < b->about.usec ? -1 : 1;
+}
+
+static void keep_candidates(Candidate all[], size_t n, const Retention *keep) {
         uint64_t now = UINT64_MAX;
         size_t past = 0;
 
-        assert(keep->days > 0);
+        qsort(all, n, sizeof(Candidate), compare_candidates);
 
-        FOREACH_ITEM (b, all, items)
-                if (streq(b->about.job, keep->tonight))
-                        now = b->about.usec;
-        while (past < all->n_items && all->items[past].about.usec <= now)
+        for (size_t i = 0; i < n; i++)
+                if (streq(all[i].about.job, keep->tonight))
+                        now = all[i].about.usec;
+        while (past < n && all[past].about.usec <= now)
                 past++;
 
-        choose_among(all, 0, past, keep, expired);
-        choose_among(all, past, all->n_items, keep, expired);
+        keep_among(all, 0, past, keep);
+        keep_among(all, past, n, keep);
+}
+
+/* The rules are applied three times, and a backup stays if any round keeps it. */
+void retention_choose(const StoredBackups *all, const Retention *keep, bool expired[]) {
+        _cleanup_free_ Candidate *list = xcalloc(all->n_items + 1, sizeof(Candidate));
+        enum { AS_LISTED, WITHOUT_DAMAGE, BY_MODIFICATION_TIME };
+
+        assert(keep->days > 0);
+        memset(expired, true, all->n_items * sizeof(bool));
+
+        for (int round = AS_LISTED; round <= BY_MODIFICATION_TIME; round++) {
+                for (size_t i = 0; i < all->n_items; i++) {
+                        const StoredBackup *b = all->items + i;
+
+                        list[i] = (Candidate){ b->about, expired + i };
+                        if (round != AS_LISTED && b->was_verified)
+                                list[i].about.verified = true;
+                        if (round == BY_MODIFICATION_TIME && backup_is_misdated(b))
+                                list[i].about.usec = b->mtime_usec;
+                }
+                keep_candidates(list, all->n_items, keep);
+        }
 }
 
 static int mark_held(StoredBackups *all, char *const *held, Error **reterr) {
@@ -72,7 +108,7 @@ static int mark_held(StoredBackups *all, char *const *held, Error **reterr) {
                 if (b->about.held || !strv_contains(held, b->about.job))
                         continue;
                 b->about.held = true;
-                r = backup_store_describe(b->path, &b->about, reterr);
+                r = backup_store_mark_held(b->path, reterr);
                 if (r < 0)
                         return r;
         }

@@ -15,7 +15,8 @@ typedef struct Retention {
 /* Sets expired[i] for each item. Of the verified backups these stay: the newest `days`, the last of each of `days`
  * days, and the last of each of `weeks` weeks. Only days and weeks that have a backup count, so neither a pause nor a
  * wrong clock expires any. The others displace no verified one. Backups that are dated after tonight's are
- * counted apart, since either their clock or the present one is wrong. */
+ * counted apart, since either their clock or the present one is wrong. A backup with damaged files or a damaged date
+ * stays for as long as it would have without the damage. */
 void retention_choose(const StoredBackups *all, const Retention *keep, bool expired[]);
 
 /* Returns the number of backups that were removed. */

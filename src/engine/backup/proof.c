@@ -33,6 +33,24 @@ const char *backup_time(uint64_t usec, char ret[static 64]) {
         return ret;
 }
 
+static int mark_verified(StoredBackup *stored, const Backup *b, Error **reterr) {
+        BackupDescription *d = &stored->about;
+        int r;
+
+        d->verified = true;
+        d->damaged = false;
+        d->revision = b->revision;
+        d->keys = b->keys;
+        d->bytes = b->bytes;
+        d->sha256 = b->sha256;
+        d->ready = !b->auth_off && !b->has_alarm && json_equal(b->passwords, b->manifest.clients);
+
+        r = backup_store_describe(stored->path, d, reterr);
+        if (r < 0)
+                return r;
+        return backup_store_mark_damaged(stored->path, false, reterr);
+}
+
 /* Records the result for this host's copy. `b` is NULL if that could not be opened. A probe records nothing. */
 static void mark_backup(Work *w, const char *name, const Backup *b, int result) {
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -49,16 +67,15 @@ static void mark_backup(Work *w, const char *name, const Backup *b, int result) 
         if (result == -EREMOTEIO && stored.about.verified && b && streq(b->sha256, stored.about.sha256))
                 return;
 
-        stored.about.verified = result >= 0;
-        stored.about.damaged = result < 0;
-        if (b && result >= 0) {
-                stored.about.revision = b->revision;
-                stored.about.keys = b->keys;
-                stored.about.sha256 = b->sha256;
-                stored.about.ready = !b->auth_off && !b->has_alarm && json_equal(b->passwords, b->manifest.clients);
+        if (result >= 0)
+                r = mark_verified(&stored, b, &why);
+        else if (!b || stored.was_verified)
+                r = backup_store_mark_damaged(stored.path, true, &why);
+        else {
+                /* The data may have been saved like this, so matching checksums must not clear the state. */
+                stored.about.damaged = true;
+                r = backup_store_describe(stored.path, &stored.about, &why);
         }
-
-        r = backup_store_describe(stored.path, &stored.about, &why);
         if (r < 0)
                 work_event(w, EVENT_RECORD_FAILED, LOG_WARNING, NULL,
                            "The result of the verification was not recorded: %s", CAUSE(why, r));

@@ -124,8 +124,7 @@ static int complete_copy(const char *arrival, const char *folder, const StoredBa
         return backup_store_describe(snapshot, &b->about, reterr);
 }
 
-/* Replaces the files of a damaged copy one by one. The description comes last, so the copy counts as damaged until all
- * of them have been checked. */
+/* Replaces the files of a damaged copy one by one. The copy counts as damaged until all of them have been checked. */
 static int replace_copy(const Call *c, const char *arrival, const StoredBackup *present, const StoredBackup *b,
                         Error **reterr) {
         _cleanup_free_ char *path = xstrdup(present->path);
@@ -140,6 +139,10 @@ static int replace_copy(const Call *c, const char *arrival, const StoredBackup *
         if (r < 0)
                 return r;
 
+        r = backup_store_mark_damaged(present->path, false, reterr);
+        if (r < 0)
+                return r;
+
         call_event(c, EVENT_HOST_CHANGED, LOG_NOTICE, "Replaced the damaged copy of backup %s", c->job);
         return 0;
 }
@@ -151,7 +154,7 @@ static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b,
         int r;
 
         if (backup_store_find(s, c->job, &pool, &present) >= 0) {
-                if (present.about.sha256 && !streq(present.about.sha256, b->about.sha256))
+                if (!backup_is_copy_of(b, &present))
                         return fail(reterr, -EEXIST, "another backup has the ID %s", c->job);
                 if (backup_can_replace(b, &present))
                         return replace_copy(c, arrival, &present, b, reterr);
@@ -194,22 +197,26 @@ static int read_from_disk(const StoredBackup *stored, Error **reterr) {
         return r;
 }
 
-/* Marks the backup as damaged if it no longer matches its checksums. Fails only if its state remains unknown. */
-static int check_stored(const Call *c, StoredBackup *b, Error **reterr) {
+/* Records whether the backup matches its checksums. Fails if that remains unknown, or cannot be recorded. */
+static int check_stored(const Call *c, const StoredBackup *b, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
         r = read_from_disk(b, &why);
-        if (r >= 0 || path_exists(b->path) == 0)
+        if (r >= 0)
+                return backup_store_mark_damaged(b->path, false, reterr);
+        if (path_exists(b->path) == 0)
                 return 0;
         if (r != -EBADMSG && r != -EIO && r != -EUCLEAN)
                 return fail_with(reterr, r, why);
 
         call_event(c, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, "Backup %s has failed its check: %s", c->job,
                    error_text(why, r));
-        b->about.damaged = true;
-        b->about.verified = false;
-        return backup_store_describe(b->path, &b->about, reterr);
+
+        r = backup_store_mark_damaged(b->path, true, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "backup %s is damaged, but that could not be recorded", c->job);
+        return 0;
 }
 
 static int check_or_remove(const Call *c, const BackupStore *s, bool check, Error **reterr) {

@@ -177,16 +177,25 @@ static int keep_backup(void *world, Error **reterr) {
 
 /* ---- checking the earlier backups ---- */
 
+/* Damaged backups are read again, because a read error can pass. A failure for one backup must not hide damage in
+ * the others. */
 static int check_holder(Work *w, Holder *h, Error **reterr) {
+        int result = 0;
+
         FOREACH_ITEM (b, &h->backups, items) {
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
-                if (b->stray || b->about.damaged)
+                if (b->stray)
                         continue;
-                r = holder_check_backup(w, h, b, reterr);
+                r = holder_check_backup(w, h, b, &why);
+                if (r < 0 && r != -EREMOTEIO)
+                        return fail_with(reterr, r, why);
                 if (r < 0)
-                        return r;
+                        result = fail_also(reterr, result, r, why);
         }
+        if (result < 0)
+                return result;
         return holder_list_backups(h, reterr);
 }
 
@@ -223,19 +232,18 @@ static int replace_damaged(Work *w, Night *n, Holder *h) {
         FOREACH_ITEM (b, &h->backups, items) {
                 int r;
 
-                if (b->stray)
-                        continue;
                 r = replace_from_others(w, n, h, b);
                 if (r < 0)
                         return r;
 
                 if (r > 0)
                         n->replaced++;
-                else if (b->about.damaged) {
+                else if (b->about.damaged && !b->stray) {
                         n->damaged++;
                         work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                                   "Backup %s is damaged on %s, and could not be replaced with a good copy",
-                                   b->about.job, h->address);
+                                   "Backup %s is damaged on %s, and could not be replaced with a good copy. Its data "
+                                   "is kept in %s",
+                                   b->about.job, h->address, SHORT(b->path));
                 }
         }
         return 0;

@@ -80,5 +80,28 @@ class DamagedCopies(CopiesCase):
         self.assertEqual([self.file("dh3", backup).exists() for backup in (repaired, last)], [False, True])
 
 
+class DamagedDescriptions(CopiesCase):
+    def states(self) -> dict[str, tuple[str, int]]:
+        return {b["job"]: (b["state"], len(b.get("copies") or []))
+                for b in json.loads(self.dhetcd("--json=short", "backup", "--list").stdout)}
+
+    def test_repair_and_passing_error(self):
+        first, second = self.nightly(), self.nightly()
+        good = json.loads(self.file("dh1", first, "description.json").read_text())
+        self.file("dh2", first, "description.json").write_text(json.dumps({**good, "sha256": "0" * 64}))
+        self.file("dh3", first, "description.json").write_text("{")
+        intact = self.file("dh1", second).read_bytes()
+        for host in ("dh1", "dh2", "dh3"):
+            self.damage(host, second)
+        self.nightly()
+        for host in ("dh2", "dh3"):
+            self.assertEqual(json.loads(self.file(host, first, "description.json").read_text()), good)
+        self.assertEqual([self.states()[job] for job in (first, second)], [("verified", 3), ("damaged", 0)])
+
+        self.file("dh2", second).write_bytes(intact)
+        self.nightly()
+        self.assertEqual(self.states()[second], ("verified", 3))
+
+
 if __name__ == "__main__":
     unittest.main()
