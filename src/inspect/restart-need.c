@@ -289,6 +289,13 @@ static bool may_use_etcd(const DeephavenProcess *process) {
         return process_is_client(process);
 }
 
+bool node_may_run_clients(const DeephavenFacts *node) {
+        FOREACH_ITEM (process, node, processes)
+                if (may_use_etcd(process) && process_name_is_deephavens(process->name))
+                        return true;
+        return node->error;
+}
+
 RestartNeed process_needs_restart(const View *v, const DeephavenFacts *node, const DeephavenProcess *process) {
         RestartNeed need = {};
 

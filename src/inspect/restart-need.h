@@ -21,6 +21,9 @@ typedef struct RestartNeed {
 /* The decision, as a pure function. If the job of the view removes a member, that member does not count. */
 RestartNeed process_needs_restart(const View *v, const DeephavenFacts *node, const DeephavenProcess *process);
 
+/* Returns true if one of Deephaven's processes is running on the node, or if its monit could not be queried. */
+bool node_may_run_clients(const DeephavenFacts *node);
+
 /* Returns the most serious of these reasons, or 0. */
 RestartReason restart_worst_reason(unsigned set);
 

@@ -50,6 +50,7 @@ bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, Res
                 if (process->other_type)
                         continue;
                 has_process = true;
+                ret->certain = ret->certain || (need.certain & RESTART_COMING_CA);
                 ret->doubtful = ret->doubtful || !(need.certain & RESTART_COMING_CA);
         }
         return has_process && complete_group(ret, node);

@@ -11,6 +11,7 @@ typedef struct RestartGroup {
         char *list; /* the names as one text */
         char *command;
         bool doubtful; /* Some of them only may need the restart. */
+        bool certain;  /* Before a renewal: at least one of them is known to lack the CA. */
         uint64_t unknown_members;
         const ClusterChange *stale_by; /* as in RestartNeed, like the previous one */
 } RestartGroup;

@@ -355,11 +355,46 @@ static void test_gone_host_is_left_out(void **state) {
         assert_true(tasks_have_id(&report.tasks, "restart"));
 }
 
+static void test_renewal_pauses_for_running_processes(void **state) {
+        _cleanup_(view_done) View v = {};
+        DeephavenFacts *node = make_view(&(Scenario){ {}, A, 999, 1 }, &v);
+
+        assert_true(node_may_run_clients(node));
+        node->processes->name = "sshd";
+        assert_false(node_may_run_clients(node));
+        *node->processes = (DeephavenProcess){ .name = "db_dis", .stopped = true };
+        assert_false(node_may_run_clients(node));
+
+        assert_false(node_may_run_clients(&(DeephavenFacts){})); /* The host has no dh_monit. */
+        assert_true(node_may_run_clients(&(DeephavenFacts){ .monit_down = true, .error = "monit does not answer" }));
+}
+
+static bool second_phase_is_refused(const Scenario *s) {
+        _cleanup_(restart_group_done) RestartGroup group = {};
+        _cleanup_(view_done) View v = {};
+        const DeephavenFacts *node = make_view(s, &v);
+
+        return restart_group_before_renewal(&v, node, &group) && group.certain;
+}
+
+static void test_only_certainty_refuses_second_phase(void **state) {
+        assert_true(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, B, 900, 1000 }));
+        assert_true(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, OUTSIDE, 1500, 1 }));
+
+        assert_false(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, B, 1500, 1000 }));
+        assert_false(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, B, 0, 1000 }));
+        assert_false(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, B, 900, 1000, .stopped = true }));
+        assert_false(second_phase_is_refused(&(Scenario){ { FIRST_PHASE }, B, 900, 1000, .program = true }));
+        assert_false(second_phase_is_refused(&(Scenario){ { OLD_FIRST_PHASE }, B, 900, 1000 }));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_restore_and_rescue),
                 cmocka_unit_test(test_clocks),
                 cmocka_unit_test(test_renewal),
+                cmocka_unit_test(test_renewal_pauses_for_running_processes),
+                cmocka_unit_test(test_only_certainty_refuses_second_phase),
                 cmocka_unit_test(test_members),
                 cmocka_unit_test(test_summary),
                 cmocka_unit_test(test_unknowns_raise_no_alarm),

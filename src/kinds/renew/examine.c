@@ -199,7 +199,9 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
                             advise("Once all clients have the new files, and Deephaven was restarted",
                                    "dhetcd renew --continue"),
                             advise("To start over instead", "dhetcd renew --start-over"));
-        if (w->request->force || history.last.unfinished->force) {
+
+        /* With --continue, --force is about running processes, and must not keep the old CA. */
+        if (history.last.unfinished->force || (w->request->force && !w->request->options.resumes)) {
                 r = NOTE(w, renew_notes, forced, true, reterr);
                 if (r < 0)
                         return r;
@@ -226,12 +228,7 @@ static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
                            "If the generator creates a new CA, the job ends after its first phase: the clients on %s "
                            "need that CA before the second phase",
                            outside);
-        else if (!expired && !w->request->options.resumes && !w->request->options.pauses && !w->transaction)
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                           "If the generator creates a new CA, Deephaven processes that are running may be unable to "
-                           "connect again until they are restarted",
-                           advise("To restart them before the members change", "dhetcd renew --first-phase"));
-        return renewal_preview_processes(w, v, outside && !expired, reterr);
+        return renewal_check_processes(w, v, reterr);
 }
 
 static int check_hosts(Work *w, Examined *x, Error **reterr) {

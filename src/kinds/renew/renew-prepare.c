@@ -120,16 +120,18 @@ static const char *issuer_of(const Certificates *chain, char ret[static 256]) {
 }
 
 /* Nothing records who has made a certificate, so an issuer with another name is left to the operator. */
-static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
+static int check_port(Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
                       uint64_t before, uint64_t after, Error **reterr) {
         char present[256], generated[256], date[32];
+        bool other_issuer;
 
         if (old->n == 0)
                 return 0;
         if (new->n == 0)
                 return fail(reterr, -EKEYREJECTED, "%s: the package has no %s certificate for it", h->address, port);
-        if (!NOTES(w, renew_notes).forced &&
-            X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
+
+        other_issuer = X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0;
+        if (other_issuer && !NOTES(w, renew_notes).forced && !w->request->force)
                 return fail(reterr, -EPERM,
                             "%s: the issuer of its %s certificate is '%s', and that of the new one is '%s'", h->address,
                             port, issuer_of(old, present), issuer_of(new, generated),
@@ -141,7 +143,7 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                             "%s: config_generator.sh has reused its old %s certificate or CA, which expires on %s. "
                             "Move the generator's stored keys away, and run the command again",
                             h->address, port, utc_to_string((time_t) (after / USEC_PER_SEC), "%F", date));
-        return 0;
+        return other_issuer ? NOTE(w, renew_notes, forced, true, reterr) : 0;
 }
 
 /* With password logins a member's files need not have the CA of its client port, but the package's clients do. */
@@ -218,25 +220,6 @@ static int check_members(Work *w, json_t *future, Error **reterr) {
         return new_ca ? NOTE(w, renew_notes, new_ca, true, reterr) : 0;
 }
 
-/* With expired certificates there is no first phase; the plan has named the clients that need new files. */
-static int decide_pause(Work *w, Error **reterr) {
-        _cleanup_free_ char *outside = NULL, *why = NULL;
-
-        if (renewal_is_expired(w) || w->request->options.resumes)
-                return 0;
-        if (w->request->options.pauses)
-                return NOTE(w, renew_notes, pauses, "only the first phase was requested", reterr);
-        if (!NOTES(w, renew_notes).new_ca)
-                return 0;
-
-        outside = outside_hosts(w);
-        if (!outside)
-                return 0;
-
-        why = format("the clients on %s need the new CA first", outside);
-        return NOTE(w, renew_notes, pauses, why, reterr);
-}
-
 static int try_trust(Work *w, Host *h, Error **reterr) {
         return renewal_trust_host(w, h, /* check= */ true, reterr);
 }
@@ -274,11 +257,7 @@ static int prepare_apply(void *world, Error **reterr) {
                         return r;
         }
 
-        r = on_hosts(w, NULL, try_trust, reterr);
-        if (r < 0)
-                return r;
-
-        return decide_pause(w, reterr);
+        return on_hosts(w, NULL, try_trust, reterr);
 }
 
 static void prepare_foresee(void *world, StepForecast *f) {

@@ -148,6 +148,31 @@ static int trust_apply(void *world, Error **reterr) {
         return cluster_rolling_restart(w, w->step->name, lacks_trust, reterr);
 }
 
+/* This runs after the client files have the new CA, so a process that starts later needs no pause. With expired
+ * certificates there is no first phase; the plan has named the clients that need new files. */
+static int decide_pause(Work *w, Error **reterr) {
+        _cleanup_free_ char *outside = NULL, *why = NULL;
+        int r;
+
+        if (renewal_is_expired(w) || w->request->options.resumes)
+                return 0;
+        if (w->request->options.pauses)
+                return NOTE(w, renew_notes, pauses, "only the first phase was requested", reterr);
+        if (!NOTES(w, renew_notes).new_ca)
+                return 0;
+
+        outside = outside_hosts(w);
+        if (outside) {
+                why = format("the clients on %s need the new CA first", outside);
+                return NOTE(w, renew_notes, pauses, why, reterr);
+        }
+
+        r = renewal_find_running(w, &why);
+        if (r <= 0)
+                return r;
+        return NOTE(w, renew_notes, pauses, why, reterr);
+}
+
 static int trust_prove(void *world, Error **reterr) {
         Work *w = world;
         int r;
@@ -159,7 +184,7 @@ static int trust_prove(void *world, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (lacks_trust(w, h))
                         return fail(reterr, -EUCLEAN, "%s: its trusted-ca-file does not have the new CA", h->address);
-        return 0;
+        return decide_pause(w, reterr);
 }
 
 static void trust_foresee(void *world, StepForecast *f) {

@@ -16,7 +16,7 @@ typedef struct RenewNotes {
         bool expired;       /* the members are restarted together */
         bool no_quorum;     /* too few members could start, so none is restarted: a rescue or a restore follows */
         bool resumed;       /* the package is that of an earlier job's first phase */
-        bool forced;        /* --force was given, in this job or in its first phase */
+        bool forced;        /* --force has allowed another issuer, in this job or in its first phase */
         bool new_ca;        /* clients have to learn a CA */
         bool relearns;      /* a member has lost what the first phase had made it trust */
         uint64_t ca_usec;   /* CLOCK_REALTIME: when the client files of all hosts had the new CA */
@@ -59,8 +59,12 @@ void renewal_list_tasks(Work *w, Tasks *left); /* Plan.list_tasks */
 
 /* ---- running-processes.c ---- */
 
-/* In a plan, reports the processes that the renewal would cut off. A job reports them at its end instead. */
-int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **reterr) _must_check_;
+/* Refuses a second phase that would certainly cut off a process. In a plan, also reports the processes that need a
+ * restart. A job reports them at its end instead. */
+int renewal_check_processes(Work *w, View *v, Error **reterr) _must_check_;
+
+/* Returns 1 and the reason for a pause if Deephaven may be running on a host of the job, and otherwise 0. */
+int renewal_find_running(Work *w, char **ret_why) _must_check_;
 
 /* ---- first-phase.c: the package between the two jobs of a renewal; only root can read it ---- */
 

@@ -1,19 +1,62 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The running processes that a renewal would cut off, for its plan and its confirmation prompt. */
+/* The running processes that a renewal would cut off. */
 
 #include "basic/advice.h"
 #include "engine/gather.h"
+#include "inspect/gather.h"
 #include "inspect/running-clients.h"
 #include "renew.h"
 
-static void advise_restart(Work *w, const DeephavenFacts *node, const RestartGroup *group) {
+int renewal_find_running(Work *w, char **ret_why) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_(deephaven_facts_done) DeephavenFacts node = {};
+                int r;
+
+                r = inspect_deephaven_of(h->client, h->address, &node);
+                if (r < 0)
+                        return r;
+                if (!node_may_run_clients(&node))
+                        continue;
+
+                *ret_why = format("Deephaven %s running on %s, and must be restarted to load the new CA",
+                                  node.answered ? "is" : "may be", h->address);
+                return 1;
+        }
+        return 0;
+}
+
+static Advice *advise_restart(const DeephavenFacts *node, const RestartGroup *group) {
+        Advice *files = NULL;
+
         if (group->stale_by)
-                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "The client files on %s lack the new CA", node->host,
-                           advise_on(group->stale_by->host, "To see how to update them, run", "dhetcd show %s",
-                                     group->stale_by->job));
-        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "Restart %s on %s before you continue", group->list,
-                   node->host, advise_on(node->host, "Run", "%s", group->command));
+                files = advise_on(group->stale_by->host,
+                                  PURPOSE("To see how to update the client files on %s, run", node->host),
+                                  "dhetcd show %s", group->stale_by->job);
+        return advice_join(files, advise_on(node->host, "To restart the processes, run", "%s", group->command));
+}
+
+static int refuse_cut_off(const Work *w, const View *v, Error **reterr) {
+        _cleanup_free_ Error *causes = NULL;
+        int r = 0;
+
+        for (size_t i = 0; view_node(v, i); i++) {
+                _cleanup_(restart_group_done) RestartGroup group = {};
+                const DeephavenFacts *node = view_node(v, i);
+                _cleanup_free_ Error *why = NULL;
+
+                if (!restart_group_before_renewal(v, node, &group) || !group.certain)
+                        continue;
+
+                why = error_new("processes on %s do not have the new CA, and would be cut off from etcd", node->host,
+                                advise_restart(node, &group));
+                r = fail_also(&causes, r, -EUCLEAN, why);
+        }
+        if (r == 0)
+                return 0;
+
+        return fail(reterr, r, "%s", causes,
+                    advise_option(w->request, NULL, "force", "To cut them off, and restart them afterwards"));
 }
 
 /* Appends "NAME, NAME on HOST". */
@@ -25,16 +68,18 @@ static void list_node(Work *w, const View *v, const DeephavenFacts *node, char *
                 return;
 
         if (!v->job.generates_certificates)
-                advise_restart(w, node, &group);
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "Restart %s on %s before you continue", group.list,
+                           node->host, advise_restart(node, &group));
         *all_certain = *all_certain && !group.doubtful;
 
         list = format("%s on %s", group.list, node->host);
         strv_append(lists, list);
 }
 
-static const char *describe_effect(const View *v, bool may_pause, bool certain) {
-        if (may_pause)
-                return "If the generator creates a new CA, these processes must be restarted before the second phase";
+static const char *describe_effect(const View *v, bool expired, bool certain) {
+        if (v->job.generates_certificates && !expired)
+                return "If the generator creates a new CA, the job ends after its first phase, and these processes "
+                       "must be restarted before the second";
         if (v->job.generates_certificates)
                 return "If the generator creates a new CA, these processes will be cut off from etcd until they are "
                        "restarted";
@@ -43,22 +88,10 @@ static const char *describe_effect(const View *v, bool may_pause, bool certain) 
         return "These processes may lack the new CA, and would then be cut off from etcd until they are restarted";
 }
 
-int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **reterr) {
-        const JobOptions options = w->request->options;
+static int preview_processes(Work *w, const View *v, Error **reterr) {
         _cleanup_free_ char *all = NULL, *text = NULL;
         _cleanup_strv_ char **lists = NULL;
-        bool certain = true, may_pause;
-        int r;
-
-        if (w->transaction || (options.pauses && !options.resumes))
-                return 0;
-
-        v->job.generates_certificates = !NOTES(w, renew_notes).resumed;
-        may_pause = v->job.generates_certificates && new_ca_pauses;
-
-        r = view_gather_deephaven(w, v);
-        if (r < 0)
-                return r;
+        bool certain = true;
 
         for (size_t i = 0; view_node(v, i); i++)
                 list_node(w, v, view_node(v, i), &lists, &certain);
@@ -66,8 +99,29 @@ int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **rete
                 return 0;
 
         all = strv_join(lists, "; ");
-        text = format("%s: %s", describe_effect(v, may_pause, certain), all);
+        text = format("%s: %s", describe_effect(v, renewal_is_expired(w), certain), all);
 
         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s", text);
         return NOTE(w, engine_notes, cuts_off, text, reterr);
+}
+
+int renewal_check_processes(Work *w, View *v, Error **reterr) {
+        const JobOptions options = w->request->options;
+        bool may_refuse = options.resumes && !w->request->force && !renewal_is_expired(w);
+        bool previews = !w->transaction && (options.resumes || !options.pauses);
+        int r;
+
+        if (!may_refuse && !previews)
+                return 0;
+
+        v->job.generates_certificates = !NOTES(w, renew_notes).resumed;
+        r = view_gather_deephaven(w, v);
+        if (r < 0)
+                return r;
+
+        r = may_refuse ? refuse_cut_off(w, v, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        return previews ? preview_processes(w, v, reterr) : 0;
 }

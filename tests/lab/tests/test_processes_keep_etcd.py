@@ -8,7 +8,7 @@ from kinds import CONFIG, KINDS
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, address
 from dhlab import by_hand, night, terminal
 from dhlab.night import Process
-from test_renew import PACKAGE
+from test_renew import CLIENTS as CLIENT_FILES, PACKAGE
 from test_whole_night import AT, NightCase
 
 CLIENTS = {"configuration_server", "authentication_server", "db_acl_write_server", "iris_controller",
@@ -123,10 +123,10 @@ class Renewals(ProcessesCase):
         self.assertEqual(list(dict.fromkeys(task["id"] for task in job["next_steps"])), ["clients", "restart", "renew"])
         self.assertEqual(self.named_by_doctor("note"), reachable)
         self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
-        prompt = self.prompt("dhetcd renew --continue")
+        prompt = self.prompt("dhetcd renew --continue --force")
         self.assertEqual([one for one in reachable if one.name not in prompt], [])
 
-        job = self.change("renew", "--yes", "--continue", alarm=True)
+        job = self.change("renew", "--yes", "--continue", "--force", alarm=True)
         self.assertEqual(self.lost, set(self.pids_of_clients()))
         self.assertEqual(self.urgent(job), reachable)
         self.assertEqual(self.named_by_doctor("warning"), reachable)
@@ -153,6 +153,41 @@ class Renewals(ProcessesCase):
         job = self.change("renew", "--yes")
         self.assertEqual((self.lost, job["next_steps"]), (set(), []))
         self.assertNotIn("restart-needed", self.finding_ids())
+
+
+class RenewalOfMembersOnly(ProcessesCase):
+    """Every Deephaven server is a member, so no other host makes the renewal pause."""
+
+    lab_options = {"site": True, "hosts": 3, "keys": 30, "switches": {"ca": "new"}}
+    seconds = 300
+
+    def trusted_cas(self) -> int:
+        return self.lab.read("dh1", f"{CLIENT_FILES}/root/cacert").count("BEGIN CERTIFICATE")
+
+    def test_only_force_cuts_off_a_process(self):
+        self.lab.make_ready()
+        self.ends("grow", AT, address(2), address(3))
+
+        first = self.change("renew", "--yes")
+        self.assertEqual((self.lost, {task["id"] for task in first["next_steps"]}), (set(), {"restart", "renew"}))
+
+        job = self.change("renew", "--yes", "--continue", expect=REFUSED)
+        self.assertEqual(self.lost, set())
+        self.assertEqual([hint["host"] for hint in job["next"][:-1]], [address(1), address(2), address(3)])
+        self.assertEqual(job["next"][-1]["command"], "dhetcd renew --force --continue")
+
+        self.restart_as_advised(first)
+        self.change("renew", "--yes", "--continue")
+        self.assertEqual((self.lost, self.trusted_cas()), (set(), 1))
+
+        self.ends("renew", "--yes")
+        self.change("renew", "--yes", "--continue", "--force", alarm=True)
+        self.assertEqual((self.lost, self.trusted_cas()), (set(self.pids_of_clients()), 1))
+
+        for host in ("dh3", "dh2", "dh1"):
+            self.lab.dh_monit(host, "--block", "down")
+        job = self.ends("renew", "--yes")
+        self.assertEqual(([task["id"] for task in job["next_steps"]], self.trusted_cas()), (["check-services"], 1))
 
 
 class Membership(ProcessesCase):
