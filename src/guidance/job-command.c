@@ -2,10 +2,42 @@
 
 #include "job-command.h"
 
+#include <time.h>
+
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "disk/backup/scratch-file.h"
+#include "disk/calendar.h"
 #include "protocol/job-kind.h"
+
+#define DATE_SIZE 32U
+
+/* Returns the first future moment with the same local weekday and time. */
+static time_t next_same_weekday(time_t moment) {
+        const time_t week = (time_t) 7 * 24 * 60 * 60, now = time(NULL);
+        struct tm tm;
+
+        if (!localtime_r(&moment, &tm))
+                return moment + week;
+
+        tm.tm_mday += 7 * (int) (now > moment ? (now - moment) / week + 1 : 1);
+        tm.tm_isdst = -1;
+        return mktime(&tm);
+}
+
+char *same_time_next_week(const JobOptions *options) {
+        char date[DATE_SIZE];
+        struct tm tm = {};
+        time_t next;
+
+        if (!options->scheduled_for || !strptime(options->scheduled_for, CALENDAR_FIXED_DATE, &tm))
+                return NULL;
+
+        next = next_same_weekday(timegm(&tm));
+        if (!localtime_r(&next, &tm) || strftime(date, sizeof(date), "%F %H:%M", &tm) == 0)
+                return NULL;
+        return xstrdup(date);
+}
 
 static void write_word(FILE *f, const char *word) {
         fputs(shell_word(word, NULL) || streq(word, "-") ? word : SHELL_QUOTED(word), f);
@@ -15,9 +47,12 @@ static bool is_replaced(const char *name, const char *extra) {
         return extra && strcspn(extra, "=") == strlen(name) && strncmp(extra, name, strlen(name)) == 0;
 }
 
-/* A new schedule gets a new window, so an old deadline does not matter to it. */
+/* A new schedule gets a new window. The advice of a scheduled job is read after its window, even if that is still open
+ * when the advice is written. */
 static const char *find_until(const JobCommand *c) {
-        return c->on || c->options.deadline > now_real() ? c->options.until : NULL;
+        if (c->on)
+                return c->options.until;
+        return !job_is_unattended(&c->options) && c->options.deadline > now_real() ? c->options.until : NULL;
 }
 
 /* A job's options include the configured defaults. The usual default is left out, to keep the command short. */
@@ -109,9 +144,27 @@ char *job_command(const JobCommand *c) {
         return memstream_finish(&stream);
 }
 
-Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) {
-        _cleanup_free_ char *text = job_command(command);
+char *job_command_scheduled(const JobCommand *c, const char *on) {
+        JobCommand schedule = *c;
 
+        if (!is_replacement(c))
+                schedule.options.old = NULL;
+        schedule.verb = "schedule";
+        schedule.on = on ?: "DATE";
+        return job_command(&schedule);
+}
+
+Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) {
+        _cleanup_free_ char *on = same_time_next_week(&command->options), *text = NULL;
+
+        /* Whether the installer can wait depends on how the job leaves Deephaven, so only the next steps say that. */
+        if (on && streq(command->verb, "install"))
+                return NULL;
+
+        if (on && (streq(command->verb, "grow") || streq(command->verb, KIND_REPLACE_INSTALL)))
+                text = job_command_scheduled(command, on);
+        else
+                text = job_command(command);
         return advise_on(host, purpose, "%s", text);
 }
 

@@ -13,11 +13,22 @@ typedef struct JobCommand {
         const char *on;     /* the time, for the verb "schedule" */
 } JobCommand;
 
-/* The command has every option that the verb accepts, except for an --until= whose deadline has passed. Caller
+static inline bool job_is_unattended(const JobOptions *options) {
+        return options->scheduled_for || options->timer;
+}
+
+/* For a scheduled job, returns the next future time with the same weekday, for --on=. Otherwise NULL. Caller frees. */
+char *same_time_next_week(const JobOptions *options);
+
+/* The command has every option that the verb accepts, except for an --until= whose window will have passed. Caller
  * frees. */
 char *job_command(const JobCommand *command);
 
-/* As advise_on(), with job_command(). */
+/* Returns the command that schedules this addition or replacement. `on` is NULL if the time is unknown. Caller frees. */
+char *job_command_scheduled(const JobCommand *command, const char *on);
+
+/* As advise_on(), with job_command(). After a scheduled job, no hint runs the installer at once: the command schedules
+ * the job again, and the result for "dhetcd install" is NULL. */
 Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) _must_check_;
 
 /* Advises removing a dead member, and then adding its rebuilt host at the same address with "dhetcd grow". */

@@ -5,6 +5,9 @@
 
 #include "situation.h"
 
+/* Takes a text, and a command that must not be pasted during the day. */
+#define ONLY_IN_WINDOW "%s. Wait for a maintenance window, unless Deephaven is down, and then run \"%s\""
+
 /* next-steps-services.c */
 void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *tasks);
 void steps_start_deephaven(const Situation *s, Tasks *tasks);

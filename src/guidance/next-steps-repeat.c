@@ -32,10 +32,8 @@ static char *command_to_repeat(const JobOutcome *job) {
 
         if (job->installer_outdated)
                 command.options.installer_dir = "DIR";
-        if (order->options.scheduled_for && !order->options.retry) {
-                command.verb = "schedule";
-                command.on = job->retry_time ?: "DATE";
-        }
+        if (order->options.scheduled_for && (!order->options.retry || job->installer_outdated))
+                return job_command_scheduled(&command, job->retry_time);
         if (order->options.scheduled_for || !by_unit || job->installer_outdated)
                 return job_command(&command);
 
@@ -46,7 +44,7 @@ static char *command_to_repeat(const JobOutcome *job) {
 static const char *describe_repetition(const JobOutcome *job) {
         const JobOptions *options = &job->order->options;
 
-        if (options->retry)
+        if (options->retry && !job->installer_outdated)
                 return "The schedule will run again at its next time. To add the nodes now instead, repeat the job";
         if (options->scheduled_for)
                 return "Schedule the job again";
@@ -55,13 +53,23 @@ static const char *describe_repetition(const JobOutcome *job) {
 
 void steps_repeat_job(const JobOutcome *job, const char *id, Tasks *tasks) {
         const JobOptions *options = &job->order->options;
+        _cleanup_free_ char *command = command_to_repeat(job), *text = NULL;
         const char *installer = "", *risk = "";
+
+        if (options->installer_dir && options->retry && !job->installer_outdated)
+                return tasks_add(tasks, id,
+                                 format("The schedule of %s will run again at its next time, and may stop Deephaven "
+                                        "then. To see when",
+                                        job->order->nodes[0]),
+                                 xstrdup("dhetcd schedule"));
 
         if (job->installer_outdated)
                 installer = ", with the directory of the current installer in place of DIR";
         if (options->installer_dir)
-                risk = options->scheduled_for && !options->retry ? ". It may stop Deephaven when it runs"
-                                                                 : ". This may stop Deephaven";
+                risk = options->scheduled_for ? ". It may stop Deephaven when it runs" : ". This may stop Deephaven";
 
-        tasks_add(tasks, id, format("%s%s%s", describe_repetition(job), installer, risk), command_to_repeat(job));
+        text = format("%s%s%s", describe_repetition(job), installer, risk);
+        if (options->installer_dir && options->timer)
+                return tasks_add(tasks, id, format(ONLY_IN_WINDOW, text, command), /* command= */ NULL);
+        tasks_add(tasks, id, TAKE_PTR(text), TAKE_PTR(command));
 }

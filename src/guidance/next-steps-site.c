@@ -37,16 +37,55 @@ static void add_for_installer(const SiteFacts *site, const char *id, const char 
 
 /* ---- the installer ---- */
 
-static char *command_with_installer(const SiteFacts *site, const char *verb, const char *expect, char *const *nodes) {
+static JobCommand command_with_installer(const SiteFacts *site, const char *verb, char *const *nodes) {
         JobCommand command = { verb, site->options, nodes };
 
         command.options.installer_dir = installer_dir(site);
-        command.options.expect = expect;
-        return job_command(&command);
+        command.options.expect = NULL;
+        return command;
 }
 
 char *steps_installer_command(const SiteFacts *site) {
-        return command_with_installer(site, "install", /* expect= */ NULL, /* nodes= */ NULL);
+        const JobCommand command = command_with_installer(site, "install", /* nodes= */ NULL);
+
+        return job_command(&command);
+}
+
+/* "dhetcd install" cannot be scheduled. An addition of members does the same, if their installation is incomplete. */
+static char *const *find_nodes_to_finish(const SiteFacts *site) {
+        char *const *nodes = site->unfinished ? site->new_nodes : site->installed.missing;
+
+        STRV_FOREACH (node, nodes)
+                if (!strv_contains(site->members, *node))
+                        return NULL;
+        return site->member_host ? NULL : nodes;
+}
+
+/* Adds a step that runs the installer. The advice of an unattended job is read during the day, so its command runs at
+ * once only if Deephaven is down anyway. */
+static void add_installer_run(const SiteFacts *site, const char *id, const char *what, JobCommand command,
+                              Tasks *tasks) {
+        _cleanup_free_ char *on = same_time_next_week(&site->options), *now = job_command(&command);
+        _cleanup_free_ char *warning = format("%s" MAY_STOP, what), *text = NULL;
+
+        if (!job_is_unattended(&site->options) || site->deephaven == DEEPHAVEN_IS_DOWN)
+                return add_for_installer(site, id, warning, TAKE_PTR(now), tasks);
+
+        if (!command.nodes && !command.options.expect)
+                command.nodes = find_nodes_to_finish(site);
+
+        if (!on || !command.nodes || site->deephaven != DEEPHAVEN_RUNS) {
+                text = format(ONLY_IN_WINDOW, warning, now);
+                return add_for_installer(site, id, text, /* command= */ NULL, tasks);
+        }
+        if (site->installer_schedule) {
+                text = format("%s. The schedule of %s does that at its next time, and may stop Deephaven then", what,
+                              site->installer_schedule);
+                return add_for_installer(site, id, text, /* command= */ NULL, tasks);
+        }
+
+        text = format("%s. This may stop Deephaven, so schedule it", what);
+        add_for_installer(site, id, text, job_command_scheduled(&command, on), tasks);
 }
 
 static bool installer_is_needed(const SiteFacts *site) {
@@ -58,10 +97,9 @@ static void run_installer(const SiteFacts *site, Tasks *tasks) {
         _cleanup_free_ char *hosts = strv_join_and(site->outdated), *text = NULL;
 
         if (site->outdated)
-                text = format("Run the installer; until then, the clients on %s use the old list of members" MAY_STOP,
-                              hosts);
-        add_for_installer(site, "installer", text ?: "Run the installer" MAY_STOP, steps_installer_command(site),
-                          tasks);
+                text = format("Run the installer; until then, the clients on %s use the old list of members", hosts);
+        add_installer_run(site, "installer", text ?: "Run the installer",
+                          command_with_installer(site, "install", /* nodes= */ NULL), tasks);
 }
 
 /* ---- editing cluster.cnf ---- */
@@ -233,10 +271,11 @@ static void ask_about_former_members(char *const *nodes, Tasks *tasks) {
 /* Adds the first installer run as a separate next step. This applies if the operator runs the steps one by one instead
  * of using "dhetcd grow", and on an installation host, which cannot add nodes itself. */
 static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
+        JobCommand command = command_with_installer(site, "install", /* nodes= */ NULL);
+
+        command.options.expect = site->options.expect;
         if (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check"))
-                add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
-                                  command_with_installer(site, "install", "etcd-setup-check", /* nodes= */ NULL),
-                                  tasks);
+                add_installer_run(site, "repeat", "Install Deephaven on the new nodes", command, tasks);
 }
 
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
@@ -277,8 +316,8 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
         if (!all)
                 return ask_for_members(site, tasks);
 
-        tasks_add_on(tasks, site->dir_host, "repeat", xstrdup("Add the nodes and complete the installation" MAY_STOP),
-                     command_with_installer(site, "grow", /* expect= */ NULL, all));
+        add_installer_run(site, "repeat", "Add the nodes and complete the installation",
+                          command_with_installer(site, "grow", all), tasks);
 }
 
 static void join_nodes(const SiteFacts *site, const JobOutcome *job, char *const *nodes, Tasks *tasks) {
@@ -382,8 +421,8 @@ static char *const *find_open_replacement(const SiteFacts *site, const JobOutcom
 static void repeat_replacement(const SiteFacts *site, char *const *nodes, Tasks *next, Tasks *give_up) {
         const char *old = site->options.old;
 
-        tasks_add_on(next, site->dir_host, "repeat", format("Replace %s and complete the installation" MAY_STOP, old),
-                     command_with_installer(site, KIND_REPLACE_INSTALL, /* expect= */ NULL, nodes));
+        add_installer_run(site, "repeat", PURPOSE("Replace %s and complete the installation", old),
+                          command_with_installer(site, KIND_REPLACE_INSTALL, nodes), next);
 
         /* If the old member is missing from cluster.cnf at this point, it is dead. Giving up is then not offered,
          * because it would list that host again, and the installer would fail to log in to it. */

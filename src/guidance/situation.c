@@ -28,3 +28,13 @@ const char *cnf_replacement(const CnfDifference *cnf) {
         /* The doctor cannot ask a new node. "dhetcd replace" does so before it changes anything. */
         return cnf->indirect || address_check(cnf->undecided[0]) < 0 ? NULL : cnf->undecided[0];
 }
+
+DeephavenState deephaven_state_after_job(const DeephavenNote *note) {
+        if (!note)
+                return DEEPHAVEN_MAY_RUN;
+        if (streq(note->extent, EXTENT_ALL) || deephaven_was_already_down(note))
+                return DEEPHAVEN_IS_DOWN;
+        if (note->configuration_server_down || note->running + note->recovered == 0)
+                return DEEPHAVEN_MAY_RUN;
+        return DEEPHAVEN_RUNS;
+}

@@ -52,6 +52,11 @@ const char *cnf_replacement(const CnfDifference *cnf);
  * frees. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);
 
+typedef enum DeephavenState { DEEPHAVEN_MAY_RUN, DEEPHAVEN_RUNS, DEEPHAVEN_IS_DOWN } DeephavenState;
+
+/* `note` may be NULL. */
+DeephavenState deephaven_state_after_job(const DeephavenNote *note);
+
 /* The cluster and the Deephaven installation, as site_gather() finds them. */
 typedef struct SiteFacts {
         char *const *members;    /* NULL if the member list is unknown */
@@ -75,6 +80,9 @@ typedef struct SiteFacts {
         char *const *schedules;  /* the first nodes of the pending schedules that would add a new node */
         char *const *left_since; /* the members that jobs have removed since the installer last started */
         bool awaits_nodes;       /* "dhetcd install" has made the first run, and has prepared the new nodes */
+
+        const char *installer_schedule; /* one of `schedules` that would also complete the installation, or NULL */
+        DeephavenState deephaven;       /* the caller of site_gather() adds this */
 
         /* Only a job knows the remaining facts. */
         char *const *requested; /* the nodes that the job was asked to add, and has not added */

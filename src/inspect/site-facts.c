@@ -160,6 +160,10 @@ static void add_schedules(SiteFacts *site, Pool **pool) {
                     address_check(schedule->nodes[0]) < 0)
                         continue;
                 strv_append_once(&nodes, schedule->nodes[0]);
+
+                if (schedule->options.installer_dir && !entry->timer &&
+                    (!schedule->options.old || strv_contains(site->members, schedule->options.old)))
+                        site->installer_schedule = pool_strdup(pool, schedule->nodes[0]);
         }
         site->schedules = keep_list(nodes, pool);
 }

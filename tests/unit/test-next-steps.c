@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
+#include "guidance/job-command.h"
 #include "guidance/next-steps-text.h"
 #include "guidance/next-steps.h"
 #include "kinds/kinds.h"
@@ -33,6 +34,13 @@
 #define FIRST_RUN "repeat: dhetcd install" AT " --expect=etcd-setup-check\n"
 #define FIX "fix-cause\n"
 
+/* The window is still open when the job ends. */
+#define NIGHT(...) { .scheduled_for = "2099-01-03 02:00:00 UTC", .until = "05:00", .deadline = UINT64_MAX, __VA_ARGS__ }
+#define NEXT_NIGHT " --on='2099-01-10 02:00' --until=05:00"
+#define BETWEEN_RUNS .members = LIST("a"), .unfinished = "x", .new_nodes = LIST("b", "c"),                             \
+                     .edited = CNF(.others = LIST("b", "c")), .installed = FITS
+#define GIVE_UP "cnf-remove: dhetcd cnf remove" AT " b c\n"
+
 /* Each expected step is "ID[@HOST][: COMMAND]". */
 static const struct {
         const char *name;
@@ -61,7 +69,37 @@ static const struct {
           "repeat: dhetcd schedule" AT " --on=Sat b c\n" },
         { "a recurring schedule was missed",
           { JOB(GROW(.scheduled_for = "x", .missed = true, .retry = true), .state = JOB_REFUSED) },
-          "repeat: dhetcd grow" AT " b c\n" },
+          "repeat: dhetcd schedule\n" },
+        { "a timer's job was rolled back", { JOB(GROW(.timer = true), .state = JOB_ROLLED_BACK) }, FIX "repeat\n" },
+
+        { "a scheduled job failed between the installer runs, and Deephaven is running",
+          { .site = SITE(BETWEEN_RUNS, .options = NIGHT(), .deephaven = DEEPHAVEN_RUNS) },
+          "repeat: dhetcd schedule" AT NEXT_NIGHT " b c\n", GIVE_UP "installer\n" },
+        { "a scheduled job failed between the installer runs, and Deephaven is down",
+          { .site = SITE(BETWEEN_RUNS, .options = NIGHT(), .deephaven = DEEPHAVEN_IS_DOWN) },
+          "repeat: dhetcd grow" AT " b c\n", GIVE_UP INSTALL },
+        { "a scheduled job failed between the installer runs, and Deephaven may be running",
+          { .site = SITE(BETWEEN_RUNS, .options = NIGHT()) }, "repeat\n", GIVE_UP "installer\n" },
+        { "a schedule that still exists will complete the addition",
+          { .site = SITE(BETWEEN_RUNS, .options = NIGHT(), .deephaven = DEEPHAVEN_RUNS, .installer_schedule = "b") },
+          "repeat\n", GIVE_UP "installer\n" },
+        { "a timer's job failed between the installer runs",
+          { .site = SITE(BETWEEN_RUNS, .options.timer = true, .deephaven = DEEPHAVEN_RUNS) },
+          "repeat\n", GIVE_UP "installer\n" },
+        { "the last installer run of a scheduled replacement failed",
+          { .site = SITE(.members = LIST("a", "b", "d"), .unfinished = "x", .new_nodes = LIST("d"), .edited = FITS,
+                         .options = NIGHT(.old = "c", .all_roles = true), .deephaven = DEEPHAVEN_RUNS) },
+          "installer: dhetcd schedule" AT NEXT_NIGHT " d\n" },
+        { "a scheduled replacement failed before it changed the members",
+          { .site = SITE(.members = LIST("a", "c"), .unfinished = "x", .new_nodes = LIST("d"),
+                         .edited = CNF(.missing = LIST("c"), .others = LIST("d")),
+                         .options = NIGHT(.old = "c", .installer_dir = "/i"), .deephaven = DEEPHAVEN_RUNS) },
+          "repeat: dhetcd schedule replace" AT NEXT_NIGHT " c d\n" },
+        { "a scheduled addition without the installer has succeeded",
+          { .site = SITE(.members = LIST("a", "b"), .edited = CNF(.missing = LIST("b")),
+                         .installed = CNF(.missing = LIST("b")), .options = NIGHT(), .deephaven = DEEPHAVEN_RUNS) },
+          "cnf-add: dhetcd cnf add" AT " b\ninstaller: dhetcd schedule" AT NEXT_NIGHT " b\n" },
+
         { "the installer of a schedule is outdated",
           { JOB(GROW(.scheduled_for = "x"), .state = JOB_REFUSED, .retry_time = "Sat", .installer_outdated = true) },
           FIX "repeat: dhetcd schedule --installer-dir='DIR' --on=Sat b c\n" },
@@ -372,6 +410,31 @@ static void test_hints_stay_in_one_step(void **state) {
                                   "       dhetcd install" AT "\n");
 }
 
+static void test_hints_of_a_scheduled_job_run_no_installer(void **state) {
+        const JobOptions options = NIGHT(.installer_dir = "/i");
+        _cleanup_free_ Error *error =
+                error_new("it failed", advise_job(NULL, "Run", &(JobCommand){ "install", options }),
+                          advise_job(NULL, "Run", &(JobCommand){ "grow", options, LIST("b"), "move-data-aside" }));
+
+        assert_int_equal(error->n_hints, 1);
+        assert_string_equal(error->hints->command, "dhetcd schedule --move-data-aside" AT NEXT_NIGHT " b");
+}
+
+static void test_state_of_deephaven(void **state) {
+        DeephavenNote note = { .running = 3, .extent = EXTENT_PART };
+
+        assert_int_equal(deephaven_state_after_job(&note), DEEPHAVEN_RUNS);
+        assert_int_equal(deephaven_state_after_job(&(DeephavenNote){}), DEEPHAVEN_MAY_RUN);
+        assert_int_equal(deephaven_state_after_job(NULL), DEEPHAVEN_MAY_RUN);
+
+        note.down = &(ProcessNote){ "a", "configuration_server", .condition = SERVICE_STARTING };
+        note.n_down = 1;
+        note.configuration_server_down = true;
+        assert_int_equal(deephaven_state_after_job(&note), DEEPHAVEN_MAY_RUN);
+        note.extent = EXTENT_ALL;
+        assert_int_equal(deephaven_state_after_job(&note), DEEPHAVEN_IS_DOWN);
+}
+
 static void test_number_of_steps_is_not_limited(void **state) {
         _cleanup_(next_steps_done) NextSteps steps = {};
         _cleanup_(tasks_done) Tasks tasks = {};
@@ -388,8 +451,12 @@ int main(void) {
                 cmocka_unit_test(test_unfinished_installation_has_a_command),
                 cmocka_unit_test(test_finish_of_a_replacement),
                 cmocka_unit_test(test_hints_stay_in_one_step),
+                cmocka_unit_test(test_hints_of_a_scheduled_job_run_no_installer),
+                cmocka_unit_test(test_state_of_deephaven),
                 cmocka_unit_test(test_number_of_steps_is_not_limited),
         };
 
+        if (setenv("TZ", "UTC0", 1) < 0)
+                return EXIT_FAILURE;
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

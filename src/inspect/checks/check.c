@@ -81,11 +81,28 @@ void finding_fix(Finding *f, const FindingFix *fix) {
                 f->fix = TAKE_PTR(copy);
 }
 
+/* Deephaven cannot work without a configuration server. */
+static DeephavenState find_deephaven_state(const View *v) {
+        DeephavenState state = DEEPHAVEN_MAY_RUN;
+
+        for (size_t i = 0; view_node(v, i); i++)
+                FOREACH_ITEM (process, view_node(v, i), processes) {
+                        if (process_rank(process->name) != RANK_CONFIGURATION)
+                                continue;
+                        if (process_is_alive(process))
+                                return DEEPHAVEN_RUNS;
+                        state = DEEPHAVEN_IS_DOWN;
+                }
+        return state;
+}
+
 void finding_steps(Examiner *e, Finding *f, const SiteFacts *site) {
         _cleanup_free_ char *command = NULL, *give_up = NULL;
         const char *comment = NULL;
+        SiteFacts facts = *site;
 
-        next_steps_find(&(Situation){ .site = site }, &f->steps);
+        facts.deephaven = find_deephaven_state(e->view);
+        next_steps_find(&(Situation){ .site = &facts }, &f->steps);
 
         command = tasks_join_commands(&f->steps.next);
         if (!command) {

@@ -103,7 +103,7 @@ static Advice *advise_installer(const View *v) {
         grow.options.installer_dir = v->installer_dir ?: "INSTALLER-FOLDER";
         return advice_join(
                 advise_job(/* host= */ NULL,
-                           "Install etcd by hand, or add the nodes now with the installer, which may stop Deephaven",
+                           "Install etcd by hand, or add the nodes with the installer, which may stop Deephaven",
                            &grow),
                 v->job.unit_runs_installer
                         ? NULL

@@ -64,6 +64,10 @@ static void gather(Work *w, bool unfinished, JobSite *site) {
                 site->facts.options = w->request->options;
         if (unfinished)
                 site->facts.options.expect = site->run.options.expect;
+
+        /* The advice is for whoever has requested this job, rather than the one that ran the installer. */
+        site->facts.options.scheduled_for = w->request->options.scheduled_for;
+        site->facts.options.timer = w->request->options.timer;
 }
 
 /* ---- refusals ---- */
@@ -216,6 +220,7 @@ void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
                 return;
 
         facts->after_job = true;
+        facts->deephaven = deephaven_state_after_job(NOTES(w, job_notes).deephaven);
         facts->members_changed = affected && aftermath.changed_members;
         facts->edited_by_job = job.edited_cnf && !job.installer_began && not_added;
         facts->dir = pool_take(&ret->pool, installer_dir_unless_older(copy_or_null(job.installer_dir)));

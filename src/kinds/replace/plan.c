@@ -181,11 +181,14 @@ bool replace_removed_dead(Work *w) {
 Error *replace_missing(Work *w) {
         const JobCommand add = { w->request->kind->runs_installer ? "grow" : "add", w->request->options,
                                  w->request->nodes };
+        /* Only the next steps know whether Deephaven is running, and so whether the installer has to wait. */
+        bool left_to_steps = w->request->kind->runs_installer && job_is_unattended(&w->request->options);
 
         if (!replace_removed_dead(w))
                 return NULL;
         return error_new("the dead member %s was removed from the cluster, but no new one was added",
-                         work_old_member(w)->address, advise_job(/* host= */ NULL, "To add the new node, run", &add));
+                         work_old_member(w)->address,
+                         left_to_steps ? NULL : advise_job(/* host= */ NULL, "To add the new node, run", &add));
 }
 
 void replace_describe_aftermath(Work *w, Aftermath *aftermath) {
