@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "disk/history/history.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -20,7 +21,7 @@
 
 typedef struct PruneNotes {
         char *const *paths;   /* of all hosts; each has the ID of its job in it */
-        const char *former;   /* the address of the member that the job of --of-job= has removed */
+        const char *former;   /* the address of the former member whose backups are deleted */
         char *const *backups; /* the IDs of the backups to delete there */
 } PruneNotes;
 DECLARE_RECORD_PART(PruneNotes, prune_notes);
@@ -32,34 +33,51 @@ DEFINE_RECORD(PruneNotes, prune_notes,
         FIELD(backups));
 /* clang-format on */
 
-/* Loads the record of the job of --of-job=. Returns false if this host has none. */
-static bool load_named_job(const Work *w, JobRecord *ret) {
-        const char *job = w->request->options.of_job;
-        _cleanup_free_ char *path = job ? format(DHETCD_JOBS_DIR "/%s/job.json", job) : NULL;
+/* Returns the address of the member that a job has removed, or NULL. Unlike a job record, the history does not expire,
+ * and every member has it. Caller frees. */
+static char *find_removed_by(const char *job) {
+        _cleanup_(history_done) History history = {};
 
-        return path && job_record_load(path, ret, NULL) >= 0;
-}
-
-/* Returns the host that the job of --of-job= has removed, if it answers and has not become a member again. */
-static Host *find_former_member(const Work *w, const View *v) {
-        _cleanup_(job_record_done) JobRecord record = {};
-        const char *old;
-        Host *h;
-
-        if (!load_named_job(w, &record))
+        if (!job || history_load(HISTORY_PATH, &history, NULL) < 0)
                 return NULL;
 
-        old = streq(record.order.kind, "remove") && record.order.nodes ? record.order.nodes[0]
-                                                                       : record.order.options.old;
-        h = old ? work_find_host(w, old) : NULL;
-        return h && host_facts_known(&h->facts) && !view_member_at(v, h->address) ? h : NULL;
+        FOREACH_ITEM (host, &history.last, hosts)
+                if (streq(host->left_by, job) && !host->left_out)
+                        return xstrdup(host->address);
+        return NULL;
+}
+
+/* A member that was removed by hand has no entry in the history. */
+static bool has_left(const View *v, const HostFacts *facts) {
+        const char *peer_url = facts->config.initial_advertise_peer_urls;
+
+        if (facts->left_by)
+                return true;
+        return peer_url && v->cluster.source == LIST_OF_QUORUM && !v->cluster.id_is_own &&
+               !view_member_by_peer(v, peer_url);
+}
+
+/* Returns the host that the job of --of-job= has removed, or without that option this host if it is a former member.
+ * The host must answer, and must not have become a member again. */
+static Host *find_former_member(const Work *w, const View *v) {
+        const char *job = w->request->options.of_job;
+        _cleanup_free_ char *removed = find_removed_by(job);
+        Host *h = removed ? work_find_host(w, removed) : work_this_host(w);
+
+        if (!h || !host_facts_known(&h->facts) || view_member_at(v, h->address))
+                return NULL;
+        return removed || (!job && has_left(v, &h->facts)) ? h : NULL;
 }
 
 /* A node that a job of this host has removed, or has not added after all, keeps that job's data. */
 static void add_nodes_of_job(Work *w) {
+        const char *job = w->request->options.of_job;
+        _cleanup_free_ char *path = job ? format(DHETCD_JOBS_DIR "/%s/job.json", job) : NULL;
+        _cleanup_free_ char *removed = find_removed_by(job);
         _cleanup_(job_record_done) JobRecord record = {};
 
-        if (!load_named_job(w, &record))
+        add_examined_hosts(w, (char *[]){ removed, NULL });
+        if (!path || job_record_load(path, &record, NULL) < 0)
                 return;
 
         add_examined_hosts(w, record.order.nodes);
@@ -112,6 +130,21 @@ static int summarize(Work *w, size_t n, uint64_t bytes, const Host *former, unsi
                             n == 1 ? "directory" : "directories", rest);
 }
 
+/* A removal revokes the former member's ssh key, but the members can still log in to that host. */
+static void advise_on_kept_backups(Work *w, const Host *former) {
+        _cleanup_free_ char *removed = find_removed_by(former->facts.left_by);
+
+        if (former->this_host && streq(removed, former->address))
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "A former member may be unable to log in to the members and check their copies",
+                           advise("In that case, run on a member", "dhetcd prune-data --of-job=%s",
+                                  former->facts.left_by));
+        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, former,
+                   "The backups on %s contain the cluster's keys and passwords. Delete their directories by hand if "
+                   "you no longer need them",
+                   former->address);
+}
+
 static int choose_folders(Work *w, Examined *x, Error **reterr) {
         _cleanup_(former_backups_done) FormerBackups backups = {};
         Host *former = find_former_member(w, &x->view);
@@ -138,6 +171,8 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
                 r = former_backups_choose(w, &x->view, former, &backups, reterr);
                 if (r < 0)
                         return r;
+                if (backups.kept > 0)
+                        advise_on_kept_backups(w, former);
         }
 
         if (!paths && !backups.chosen) {
