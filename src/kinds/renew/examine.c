@@ -48,9 +48,8 @@ static const Host *find_expired(const Work *w) {
         return NULL;
 }
 
-/* 1.1.0 shares no notes, and tells other hosts of its decision only where the certificates have expired. */
 bool renewal_is_expired(const Work *w) {
-        return NOTES(w, renew_notes).expired || (w->roster.decided && !w->roster.notes);
+        return NOTES(w, renew_notes).expired;
 }
 
 /* ---- without a member list ---- */
