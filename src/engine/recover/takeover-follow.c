@@ -80,7 +80,7 @@ int takeover_was_lost(Work *w) {
         return ask_others(w, &t, NULL) >= 0 && t.by;
 }
 
-/* The other host has left no entry, as an earlier release does. Brings this host to its side, and ends the job. */
+/* The other host has left no entry in the history. Brings this host to its side, and ends the job. */
 static int end_here(Work *w, const Takeover *t, Error **reterr) {
         bool succeeded = streq(t->outcome, "succeeded");
         int r;
