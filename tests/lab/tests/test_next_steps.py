@@ -2,6 +2,7 @@
 """An operator who follows a job's next steps from the top, and otherwise only repairs the fault, ends up with a
 working Deephaven. The same holds for the steps that give an addition up."""
 
+import re
 import unittest
 
 from support import REFUSED, ROLLED_BACK, address
@@ -10,10 +11,12 @@ from dhlab.operator import Operator
 from test_install import CNF, INSTALLED
 from test_missed import miss_schedule
 from test_processes_keep_etcd import ProcessesCase
+from test_schedule import clock
 from test_vendor_night import NEW, PASSIVE
 from test_whole_night import AT
 
 FAILED = REFUSED  # the same exit status
+FOUND = 3  # the doctor has found a problem
 LIST_ETCD_NODES = r"""
 . "$1"
 for n in $(seq "$DH_NODE_COUNT"); do
@@ -143,6 +146,29 @@ class StoppedAddition(StepsCase):
         self.follow(job, voters=1)
         self.assertEqual(self.lab.installer_runs(), 0)
         self.assertEqual(self.dhetcd("unschedule", NEW[0]).returncode, 0)
+
+    def test_scheduled_last_run_is_scheduled_again(self):
+        self.lab.make_ready()
+        self.lab.break_script("dh1", "master_install", "half-fail")
+        self.said("schedule", "--no-check", "--on", clock(12), AT, *NEW)
+        job = self.ended()
+        self.repair()
+
+        step = job["next_steps"][self.ids(job).index("installer")]
+        self.assertRegex(step["command"], r"^dhetcd schedule .*--on='[^']+' " + " ".join(NEW))
+        self.assertNotIn("dhetcd install", night.read_account(self.lab, "dh1", job["job"]).text)
+        unfinished = next(f for f in self.findings() if f["id"] == "installation-unfinished")
+        self.assertEqual(unfinished["next_steps"][0]["command"], step["command"])
+
+        before = self.pids_of_clients()
+        self.typed(step["command"])
+        self.assertEqual((self.pids_of_clients(), self.lab.installer_runs()), (before, 1))
+        self.assertIn(f"The schedule of {NEW[0]} does that", self.said("doctor", expect=FOUND))
+
+        self.typed(re.sub("--on='[^']+'", f"--no-check --on='{clock(12)}'", step["command"]))
+        self.wait("the second job", lambda: self.newest_job()["job"] != job["job"])
+        self.assertEqual(self.ended()["state"], "succeeded")
+        self.assert_site_is_complete(voters=3)
 
 
 class Maintenance(StepsCase):
