@@ -13,8 +13,8 @@ typedef struct JobCommand {
         const char *on;     /* the time, for the verb "schedule" */
 } JobCommand;
 
-static inline bool job_is_unattended(const JobOptions *options) {
-        return options->scheduled_for || options->timer;
+static inline bool job_is_unattended(const JobOptions *o) {
+        return o->scheduled_for || o->timer;
 }
 
 /* For a scheduled job, returns the next future time with the same weekday, for --on=. Otherwise NULL. Caller frees. */
