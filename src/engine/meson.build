@@ -35,6 +35,7 @@ engine_sources = files(
   'cluster/rolling-restart.c',
   'cluster/voter-history.c',
   'ending/former-access.c',
+  'ending/former-timers.c',
   'ending/remains.c',
   'history/catch-up.c',
   'history/exchange.c',

@@ -46,7 +46,7 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
         return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
-/* Only Examine tells the schedules, which a removal warns of. Its other facts must not refuse the job. */
+/* Only Examine tells the schedules and timers, which a removal warns of. Its other facts must not refuse the job. */
 static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         NightFacts *nights;
@@ -64,6 +64,7 @@ static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         if (!json)
                 return -EILSEQ;
 
+        host->facts.backup.nightly = facts.backup.nightly;
         host->facts.nights = nights;
         return record_read(night_facts_type(), json, &host->facts.pool, nights, NULL);
 }

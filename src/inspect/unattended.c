@@ -21,6 +21,31 @@ bool view_has_timers(const View *v) {
         return false;
 }
 
+void timer_census_add(TimerCensus *census, const HostFacts *facts, bool leaves) {
+        EnabledTimers *side = leaves ? &census->leaving : &census->staying;
+
+        if (!facts->nights)
+                return;
+
+        side->known = true;
+        side->backup |= facts->backup.nightly;
+        side->doctor |= facts->nights->doctor_timer;
+        if (facts->nights->last_night)
+                census->has_nightly_backup = true;
+}
+
+const char *timer_census_lost(const TimerCensus *census) {
+        bool presumed = !census->leaving.known && census->has_nightly_backup && !census->staying.backup;
+        bool backup = (census->leaving.backup || presumed) && !census->staying.backup;
+        bool doctor = (census->leaving.doctor || presumed) && !census->staying.doctor;
+
+        if (backup && doctor)
+                return "dhetcd-backup.timer dhetcd-doctor.timer";
+        if (backup)
+                return "dhetcd-backup.timer";
+        return doctor ? "dhetcd-doctor.timer" : NULL;
+}
+
 typedef struct LoginQuery {
         const View *view;
         ViewHost *host;

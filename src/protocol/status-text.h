@@ -13,5 +13,8 @@
 /* A message about one step of a job. */
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
 
+/* The result of a nightly backup job on a former member. */
+#define NIGHT_OF_FORMER_MEMBER "this host is no longer a member, so its timer makes no nightly backup"
+
 /* The first line of a job's summary in the journal. */
 #define JOB_SUMMARY_TITLE(id) "Summary of job " id ":"

@@ -123,5 +123,5 @@ void textfile_publish_backup_result(sd_bus *bus, const char *directory, bool suc
         textfile_gauge(f, "dhetcd_last_backup_attempt_timestamp_seconds", "When that attempt ended.",
                        now_real() / USEC_PER_SEC);
         text = memstream_finish(&stream);
-        textfile_publish(bus, directory, "dhetcd-backup.prom", text);
+        textfile_publish(bus, directory, BACKUP_METRICS_FILE, text);
 }

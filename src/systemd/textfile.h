@@ -9,6 +9,8 @@
 
 #include "basic/cleanup.h"
 
+#define BACKUP_METRICS_FILE "dhetcd-backup.prom"
+
 /* `directory` may be NULL. */
 bool textfile_has_collector(const char *directory);
 

@@ -172,6 +172,12 @@ static const struct {
           "dhetcd history",
           false,
           { { "members.0.address", "'10.0.0.9'" }, { "hosts.0.facts.left_by", "'0badcafe'" } } },
+        { "timer-idle",
+          "10.0.0.1",
+          "dhetcd-doctor.timer is enabled",
+          "systemctl disable --now dhetcd-doctor.timer",
+          false,
+          { { "hosts.0.facts.nights", "{'doctor_timer':true}" }, { "members.0.address", "'10.0.0.9'" }, { "hosts.0.facts.left_by", "'0badcafe'" } } },
         { "job-unfinished",
           NULL,
           "a renewal",
@@ -1416,6 +1422,36 @@ static void test_timer_of_leaving_member(void **state) {
         }
 }
 
+static void test_timers_that_leave(void **state) {
+        static const char none[] = "{}", doctor[] = "{'doctor_timer':true}";
+        static const char on[] = "{'nightly':true}";
+        static const char night[] = "{'last_night':{'job':'0badcafe','reason':'nightly','usec':1}}";
+        static const struct {
+                const char *words, *leaving, *leaving_backup, *staying, *staying_backup;
+        } rows[] = {
+                { "member: dhetcd-backup.timer dhetcd-doctor.timer", doctor, on, none, none },
+                { "member: dhetcd-doctor.timer", doctor, on, none, on },
+                { NULL, doctor, on, doctor, on },
+                { NULL, none, none, night, none },
+                { "member: dhetcd-backup.timer", "null", none, night, none },
+                { NULL, "null", none, night, on },
+                { NULL, "null", none, none, none },
+        };
+        _cleanup_free_ char *role = format("%d", ROLE_LEAVING);
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                const Change set[CHANGES_MAX] = { { "leaving", "77" },
+                                                  { "hosts.1.role", role },
+                                                  { F "nights", rows[i].leaving },
+                                                  { F "backup", rows[i].leaving_backup },
+                                                  { "hosts.0.facts.nights", rows[i].staying },
+                                                  { "hosts.0.facts.backup", rows[i].staying_backup } };
+                _cleanup_free_ char *said = messages_of("timers-leave", MOMENT_REMOVAL, set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
 static void test_installer_and_etcd(void **state) {
         _cleanup_free_ char *role = format("%d", ROLE_JOINING);
         const struct {
@@ -2125,6 +2161,7 @@ int main(void) {
                 cmocka_unit_test(test_data_newer),
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_timer_of_leaving_member),
+                cmocka_unit_test(test_timers_that_leave),
                 cmocka_unit_test(test_installer_and_etcd),
                 cmocka_unit_test(test_own_member_is_replaced_elsewhere),
                 cmocka_unit_test(test_refusal_repeats_the_request),

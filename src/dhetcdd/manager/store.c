@@ -8,6 +8,7 @@
 #include "basic/names.h"
 #include "dhetcdd/metrics.h"
 #include "dhetcdd/old-formats/v0-records.h"
+#include "protocol/status-text.h"
 #include "systemd/textfile.h"
 
 #define AGAIN_USEC (2 * USEC_PER_SEC)
@@ -31,7 +32,9 @@ static void update_metrics(const JobStore *s, const Job *changed) {
 
         text = metrics_format(&s->queue, s->dir, BACKUP_STORE(config));
         textfile_publish(s->bus, config->textfile_directory, METRICS_FILE, text);
-        if (changed->kind->is_backup && !job_state_is_open(changed->state))
+        if (streq(changed->text, NIGHT_OF_FORMER_MEMBER)) /* This also withdraws the result of an earlier night. */
+                textfile_publish(s->bus, config->textfile_directory, BACKUP_METRICS_FILE, "");
+        else if (changed->kind->is_backup && !job_state_is_open(changed->state))
                 textfile_publish_backup_result(s->bus, config->textfile_directory, changed->state == JOB_SUCCEEDED);
 }
 

@@ -46,9 +46,20 @@ static void log_account(const Job *j, JobState state, JobView *view) {
                   JOB_SUMMARY_TITLE("%s") "\n%.*s", j->id, (int) strlen(text) - 1, text);
 }
 
-/* The timer runs on every member, but only one of them makes the night's backup. */
-static bool was_idle_night(const Job *j, JobState state, const JobView *view) {
-        return state == JOB_SUCCEEDED && streq(j->options.reason, BACKUP_NIGHTLY) && !view->notes.backup;
+/* The timer runs on every member, but only one of them makes the night's backup. A former member reports the first
+ * night that it skips. */
+static bool was_idle_night(const JobQueue *q, const Job *j, JobState state, const JobView *view) {
+        const Job *previous = NULL;
+
+        if (state != JOB_SUCCEEDED || !streq(j->options.reason, BACKUP_NIGHTLY) || view->notes.backup)
+                return false;
+        if (!streq(j->problem->text, NIGHT_OF_FORMER_MEMBER))
+                return true;
+
+        for (size_t i = 0; i < q->n && q->jobs[i] != j; i++)
+                if (q->jobs[i]->state == JOB_SUCCEEDED && streq(q->jobs[i]->options.reason, BACKUP_NIGHTLY))
+                        previous = q->jobs[i];
+        return previous && streq(previous->text, NIGHT_OF_FORMER_MEMBER);
 }
 
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
@@ -77,7 +88,7 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
                   view.cause ?: text);
 
         /* The notification comes before the new state is stored, so that a crash may repeat it but cannot lose it. */
-        if (!known && !was_idle_night(j, state, &view))
+        if (!known && !was_idle_night(&s->queue, j, state, &view))
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);
         store_wake(s);

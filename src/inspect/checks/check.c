@@ -260,6 +260,7 @@ static bool applies_to_former_member(const Check *check) {
                               "cluster-split",
                               "host-behind",
                               "former-member",
+                              "timer-idle",
                               "lock-left",
                               "job-stuck",
                               "job-open",

@@ -356,6 +356,33 @@ void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
         }
 }
 
+void check_timers_leave(Examiner *e) {
+        TimerCensus census = {};
+        const char *timers;
+
+        if (e->view->job.leaving == 0)
+                return;
+
+        FOREACH_VIEW_HOST (h, e->view)
+                timer_census_add(&census, &h->facts, h->role == ROLE_LEAVING || h->role == ROLE_LEFT);
+
+        timers = timer_census_lost(&census);
+        if (timers && census.staying.known)
+                (void) finding_add(e, NULL, NULL, "these timers were not found enabled on any remaining member: %s",
+                                   timers);
+}
+
+void check_doctor_timer_idle(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->this_host || !view_is_of_former_member(e->view) || !h->facts.nights || !h->facts.nights->doctor_timer)
+                return;
+
+        f = finding_add(e, h->address, NULL, "dhetcd-doctor.timer is enabled, but this host has left the cluster");
+        finding_command(f, h->address, "systemctl disable --now dhetcd-doctor.timer",
+                        advise_text("once it is enabled on a member"));
+}
+
 void check_journal_persistent(Examiner *e, const ViewHost *h) {
         const char *why = h->facts.nights ? h->facts.nights->journal_lost : NULL;
         Finding *f;

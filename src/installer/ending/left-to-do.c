@@ -11,6 +11,7 @@
 #include "engine/outline.h"
 #include "installer/processes/restarts.h"
 #include "engine/ending/former-access.h"
+#include "engine/ending/former-timers.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
 #include "installer/old-node.h"
@@ -48,8 +49,10 @@ static void list_further_tasks(Work *w, char *const *members, bool complete, Tas
         else
                 restarts_add_tasks(w, tasks);
 
-        if (changed)
+        if (changed) {
+                former_timers_add_task(w, tasks);
                 former_access_end(w, members, tasks);
+        }
 }
 
 static JobState job_state_of(TxnState state) {

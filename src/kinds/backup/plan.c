@@ -3,6 +3,7 @@
 /* A snapshot of etcd's data alone, by any member's host. It needs a leader and no more, changes no host and locks none:
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
@@ -12,6 +13,7 @@
 #include "engine/steps/backup.h"
 #include "engine/steps/skeleton.h"
 #include "night.h"
+#include "protocol/status-text.h"
 
 static int try_list(Work *w, void *userdata, Error **reterr) {
         return examine_list_members(w, userdata, reterr);
@@ -23,7 +25,10 @@ static bool is_nightly(const Work *w) {
 
 static int skip_night_on_former_member(Work *w, Error **reterr) {
         w->needless = "this host is no longer a member";
-        return note_summary(w, reterr, "this host is no longer a member, so it makes no nightly backup");
+        work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "This host no longer backs up the cluster",
+                   advise("Make sure that dhetcd-backup.timer is enabled on a member, and then run here",
+                          "systemctl disable --now dhetcd-backup.timer"));
+        return note_summary(w, reterr, NIGHT_OF_FORMER_MEMBER);
 }
 
 static int list_members(Work *w, Examined *x, Error **reterr) {

@@ -103,5 +103,47 @@ class DamagedDescriptions(CopiesCase):
         self.assertEqual(self.states()[second], ("verified", 3))
 
 
+class LeavingMember(CopiesCase):
+    def mails(self, host: str) -> list[str]:
+        self.lab.exec(host, ["sh", "-c", "while systemctl list-jobs | grep -q dhetcd; do sleep 1; done"], timeout=60)
+        return [" ".join(mail.split()) for mail in self.lab.read(host, "/var/mail/admin").split("Subject:")[1:]]
+
+    def test_timers_and_backups(self):
+        metrics = "/srv/metrics"
+        self.lab.write("dh3", "/usr/sbin/sendmail", "#!/bin/sh\ncat >>/var/mail/admin\n", 0o755)
+        self.lab.write("dh3", "/etc/dhetcd/notify.conf", "MAIL_TO=admin@example.com\nNOTIFY_ON=problems\n")
+        self.lab.exec("dh3", ["mkdir", "-p", "/var/mail", metrics])
+        self.lab.exec("dh3", ["systemctl", "enable", "dhetcd-backup.timer", "dhetcd-doctor.timer"])
+        first, second = self.nightly(), self.nightly()
+        self.lab.write("dh3", CONF, self.lab.read("dh3", CONF) + f"[metrics]\nTextfileDirectory={metrics}\n")
+
+        self.assertIn("dhetcd-backup.timer dhetcd-doctor.timer", self.run_dhetcd("plan", "remove", address(3)))
+        self.assertIn("systemctl enable --now dhetcd-backup.timer dhetcd-doctor.timer",
+                      self.run_dhetcd("remove", "--yes", address(3)))
+        removal = self.newest_job()["job"]
+
+        for _ in range(2):
+            self.lab.exec("dh3", ["systemctl", "start", "dhetcd-backup.service"])
+            self.lab.exec("dh3", ["systemctl", "start", "dhetcd-doctor.service"])
+        mails = self.mails("dh3")
+        for words in ("makes no nightly backup", "timer-idle"):
+            self.assertEqual(sum(words in mail for mail in mails), 1, mails)
+        self.assertEqual(self.lab.read("dh3", f"{metrics}/dhetcd-backup.prom"), "")
+
+        # The former member deletes its own backups if it can check the copies of the members.
+        self.lab.exec("dh1", ["mv", f"/var/lib/dhetcd/backups/{second}", "/root"])
+        self.lab.exec("dh2", ["mv", f"/var/lib/dhetcd/backups/{second}", "/root"])
+        self.dhetcd("prune-data", "--yes", host="dh3")
+        self.assertEqual([self.file("dh3", backup).exists() for backup in (first, second)], [False, True])
+
+        # Without an ssh key, it names a command for a member. That member has no record of the removal.
+        self.lab.exec("dh2", ["mv", f"/root/{second}", "/var/lib/dhetcd/backups"])
+        self.lab.exec("dh3", ["mv", "/etc/dhetcd/ssh", "/root/keys"])
+        done = self.dhetcd("prune-data", "--yes", host="dh3")
+        self.assertIn(f"dhetcd prune-data --of-job={removal}", done.stdout + done.stderr)
+        self.dhetcd("prune-data", "--yes", f"--of-job={removal}", host="dh2")
+        self.assertFalse(self.file("dh3", second).exists())
+
+
 if __name__ == "__main__":
     unittest.main()
