@@ -61,12 +61,9 @@ void print_explanation(const char *label, const Error *error) {
                 if (q->restricted)
                         print_quotation(&layout, q);
 
-        FOREACH_ITEM (hint, error, hints) {
-                _cleanup_free_ char *text = hint_to_string(hint);
-
-                if (*text)
-                        field_print(&layout, "Next", text, hint->command);
-        }
+        FOREACH_ITEM (hint, error, hints)
+                if (hint->command || *hint->text)
+                        field_print_hint(&layout, field_print_label(&layout, "Next"), "", hint);
 }
 
 void say_taken_error(Error *taken) {

@@ -2,15 +2,31 @@
 
 #include "field.h"
 
-#include <assert.h>
+#include <ctype.h>
 
-#include "basic/advice.h"
 #include "basic/string-util.h"
 
 #define COMMAND_INDENT 2U
+#define TAB_WIDTH 8U
+#define BLANKS " \t\r\n"
+
+/* An apostrophe within a word opens no quotation, and nor does a mark that is never closed. */
+static size_t shell_word_length(const char *word) {
+        const char *p = word;
+
+        for (; *p && !strchr(BLANKS, *p); p++) {
+                const char *closing = strchr("'\"", *p) ? memchr(p + 1, *p, strcspn(p + 1, "\n")) : NULL;
+
+                if (*p == '\\' && p[1] == ' ')
+                        p++;
+                else if (closing && (p == word || !isalnum((unsigned char) p[-1])))
+                        p = closing;
+        }
+        return (size_t) (p - word);
+}
 
 static size_t match_length(const char *text, const char *command) {
-        return command && strncmp(text, command, strlen(command)) == 0 ? strlen(command) : 0;
+        return command && starts_with(text, command) ? strlen(command) : 0;
 }
 
 /* A command counts as one word. */
@@ -20,118 +36,121 @@ static size_t word_length(const FieldLayout *l, const char *text, const char *co
         STRV_FOREACH (other, l->commands)
                 if (match_length(text + opening, *other) > n)
                         n = strlen(*other);
-        return opening + n + strcspn(text + opening + n, " ");
+        return opening + n + strcspn(text + opening + n, BLANKS);
 }
 
-/* Writes the text from the column `indent` on. Each further line begins with `mark`. */
+/* Returns the column after `n` bytes of a text. Colours take no room. */
+static size_t advance(size_t column, const char *text, size_t n) {
+        for (const char *p = text; p < text + n; p++)
+                if (*p == '\033')
+                        while (p + 1 < text + n && !isalpha((unsigned char) *p))
+                                p++;
+                else if (*p == '\t')
+                        column += TAB_WIDTH - column % TAB_WIDTH;
+                else if (*p == '\r' || *p == '\n')
+                        column = 0;
+                else
+                        column += ((unsigned char) *p & 0xC0) != 0x80;
+        return column;
+}
+
+/* Writes the text from the column `indent` on. Each further line starts with `mark`. If that is NULL, spaces fill a row
+ * instead of a newline. Any part of such a text may be a command, so it is divided into words as a shell would. */
 static void write_words(const FieldLayout *l, size_t indent, const char *mark, const char *text, const char *command) {
         size_t column = indent;
 
         while (*text) {
-                size_t blanks = strspn(text, " "), n = blanks + word_length(l, text + blanks, command);
-                size_t needed = text_width(text) - text_width(text + n);
+                const char *word = text + strspn(text, BLANKS);
+                size_t n = mark ? word_length(l, word, command) : shell_word_length(word);
+                size_t start = advance(column, text, (size_t) (word - text)), needed = advance(0, word, n);
+                size_t left = l->width - start % l->width;
 
-                if (column > indent + strlen(mark) && column + needed > l->width) {
-                        fprintf(l->f, "\n%*s%s%.*s", (int) indent, "", mark, (int) (n - blanks), text + blanks);
-                        column = indent + strlen(mark) + needed - blanks;
-                } else {
-                        fprintf(l->f, "%.*s", (int) n, text);
-                        column += needed;
-                }
-                text += n;
+                if (mark && column > indent + strlen(mark) && start + needed > l->width) {
+                        fprintf(l->f, "\n%*s%s", (int) indent, "", mark);
+                        start = indent + strlen(mark);
+                } else
+                        fprintf(l->f, "%.*s", (int) (word - text), text);
+
+                if (!mark && needed > left && needed <= l->width)
+                        start += (size_t) fprintf(l->f, "%*s", (int) left, "");
+
+                fprintf(l->f, "%.*s", (int) n, word);
+                column = start + needed;
+                text = word + n;
         }
 }
 
-/* Returns the place of the command if at most a comment follows it. */
+char *text_keep_words(const char *text, size_t width) {
+        MemStream stream;
+        const FieldLayout layout = { .f = memstream_open(&stream), .width = width };
+
+        write_words(&layout, /* indent= */ 0, /* mark= */ NULL, text, /* command= */ NULL);
+        return memstream_finish(&stream);
+}
+
+/* Returns the place of the command if the text ends with it. */
 static char *find_final(char *text, const char *command) {
-        for (char *at = command && *command ? strstr(text, command) : NULL; at; at = strstr(at + 1, command)) {
-                const char *rest = at + strlen(command);
+        char *at;
 
-                if ((at == text || at[-1] == ' ') && (!*rest || strncmp(rest, " # ", strlen(" # ")) == 0))
-                        return at;
-        }
-        return NULL;
+        if (!command || !*command || strlen(command) > strlen(text))
+                return NULL;
+
+        at = text + strlen(text) - strlen(command);
+        return streq(at, command) && (at == text || at[-1] == ' ') ? at : NULL;
 }
 
-static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const char *command) {
+/* A command at the end gets a line of its own, and so does a comment that does not fit beside it. */
+static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const char *command, const char *comment) {
         char *final = find_final(text, command);
-        const char *comment;
 
-        if (final && final > text)
+        if (final && final > text) {
                 final[-1] = '\0';
-        if (final != text)
                 write_words(l, indent, *text == '|' ? "|   " : "", text, command);
-        if (!final)
-                return;
-
-        if (final > text) {
                 indent += COMMAND_INDENT;
                 fprintf(l->f, "\n%*s", (int) indent, "");
         }
-
-        comment = final + strlen(command);
-        if (!*comment || indent + text_width(final) <= l->width) {
+        if (final)
                 fputs(final, l->f);
+        else
+                write_words(l, indent, *text == '|' ? "|   " : "", text, command);
+
+        if (!*comment || (final && indent + text_width(final) + text_width(comment) <= l->width)) {
+                fputs(comment, l->f);
                 return;
         }
 
-        fprintf(l->f, "%s\n%*s", command, (int) indent, "");
+        fprintf(l->f, "\n%*s", (int) indent, "");
         write_words(l, indent, "# ", comment + 1, command);
 }
 
-void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command) {
+void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command,
+                      const char *comment) {
         _cleanup_free_ char *clean = xstrdup(text);
+        _cleanup_free_ char *tail = comment ? format(SHELL_COMMENT "%s", comment) : xstrdup("");
 
         text_make_printable(clean);
+        text_make_printable(tail);
 
         if (layout->width > 0 && indent > 0)
-                write_wrapped(layout, indent, clean, command);
+                write_wrapped(layout, indent, clean, command, tail);
         else
-                fputs(clean, layout->f);
+                fprintf(layout->f, "%s%s", clean, tail);
         fputc('\n', layout->f);
 }
 
+void field_print_hint(const FieldLayout *layout, size_t indent, const char *lead, const Hint *hint) {
+        _cleanup_free_ char *text = hint_to_string(&(Hint){ hint->text, hint->command, hint->host });
+        _cleanup_free_ char *line = format("%s%s", lead, text);
+
+        field_print_text(layout, indent, line, hint->command, hint->command ? hint->comment : NULL);
+}
+
+size_t field_print_label(const FieldLayout *layout, const char *label) {
+        int indent = fprintf(layout->f, "%*s%c ", (int) layout->label_width, label, *label ? ':' : ' ');
+
+        return indent > 0 ? (size_t) indent : 0;
+}
+
 void field_print(void *layout, const char *label, const char *text, const char *command) {
-        const FieldLayout *l = layout;
-        int indent;
-
-        assert(label);
-
-        indent = fprintf(l->f, "%*s%c ", (int) l->label_width, label, *label ? ':' : ' ');
-        field_print_text(l, indent > 0 ? (size_t) indent : 0, text, command);
-}
-
-static void print_finding_field(const FieldLayout *layout, const FindingRecord *f, const char *label, const char *text,
-                                const char *command) {
-        _cleanup_strv_ char **commands = NULL;
-        FieldLayout with_commands = *layout;
-
-        hints_list_commands(f->hints, f->n_hints, &commands);
-        with_commands.commands = commands;
-        field_print(&with_commands, label, text, command);
-}
-
-void field_print_evidence(const FieldLayout *layout, const FindingRecord *f) {
-        print_finding_field(layout, f, "seen", f->evidence ?: "?", /* command= */ NULL);
-}
-
-void field_print_fix(const FieldLayout *layout, const FindingRecord *f) {
-        const char *command = f->command;
-
-        assert(command);
-
-        if (streq(f->id, "version-hazard")) /* Its command fixes nothing, and exists for readers of JSON. */
-                return;
-
-        FOREACH_ITEM (hint, f, hints) /* the same without its comment */
-                if (hint->command && starts_with(f->command, hint->command) &&
-                    starts_with(f->command + strlen(hint->command), " # "))
-                        command = hint->command;
-
-        if (f->where && layout->width > 0) {
-                fprintf(layout->f, "  fix on %s:\n", SHORT(f->where));
-                print_finding_field(layout, f, "", f->command, command);
-        } else
-                print_finding_field(layout, f, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command,
-                                    command);
+        field_print_text(layout, field_print_label(layout, label), text, command, /* comment= */ NULL);
 }

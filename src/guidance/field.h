@@ -6,11 +6,12 @@
 
 #include <stdio.h>
 
-#include "protocol/finding.h"
+#include "basic/error.h"
 
 #define JOB_LABEL_WIDTH 14U
 #define FINDING_LABEL_WIDTH 6U
 #define MAIL_WIDTH 78U
+#define SHELL_COMMENT " # "
 
 typedef struct FieldLayout {
         FILE *f;
@@ -22,11 +23,14 @@ typedef struct FieldLayout {
 /* `layout` is a FieldLayout. An empty label continues the field before. `command` is NULL, or occurs in the text. */
 void field_print(void *layout, const char *label, const char *text, const char *command);
 
-/* Prints only the text of a field, after the caller has printed `indent` columns of the first line. */
-void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command);
+/* Starts a field, and returns the `indent` for the next two functions. */
+size_t field_print_label(const FieldLayout *layout, const char *label);
 
-/* Prints what the doctor has observed. */
-void field_print_evidence(const FieldLayout *layout, const FindingRecord *f);
+/* These print the rest of a field, after `indent` columns of its first line. `comment` may be NULL. */
+void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command,
+                      const char *comment);
+void field_print_hint(const FieldLayout *layout, size_t indent, const char *lead, const Hint *hint);
 
-/* Prints the finding's command, with the host on which to type it. */
-void field_print_fix(const FieldLayout *layout, const FindingRecord *f);
+/* A terminal breaks a long line in the middle of a word. A newline would break a command that somebody pastes, so this
+ * fills the row with spaces instead, and the line stays one line. Quoted words stay together. Caller frees. */
+char *text_keep_words(const char *text, size_t width);

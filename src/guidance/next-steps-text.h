@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "field.h"
+#include "protocol/finding.h"
 #include "protocol/job-view.h"
 #include "tasks.h"
 
@@ -18,7 +19,10 @@ void next_steps_print(FILE *f, const JobView *job, size_t width);
 /* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps. */
 char *job_view_account_text(const JobView *view);
 
-/* Prints the steps of a finding, or else its command. */
+/* Prints what the doctor has observed. */
+void finding_print_evidence(const FieldLayout *layout, const FindingRecord *f);
+
+/* Prints the steps of a finding, or else its command and the host on which to run it. */
 void finding_print_fix(const FieldLayout *layout, const FindingRecord *f);
 
 bool job_has_next_steps(const JobView *job);

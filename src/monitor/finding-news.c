@@ -66,7 +66,7 @@ static void write_finding(FILE *out, const FindingRecord *f, bool is_new) {
         if (!is_new)
                 return;
 
-        field_print_evidence(&layout, f);
+        finding_print_evidence(&layout, f);
         if (f->command)
                 finding_print_fix(&layout, f);
 }

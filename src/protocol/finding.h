@@ -23,6 +23,7 @@ typedef struct FindingRecord {
         const char *subject; /* such as a folder, if a host can have several findings with this ID */
         const char *cause, *evidence;
         const char *command, *where; /* NULL: there is no command; it is for this host */
+        bool only_checks;            /* the command fixes nothing, so only JSON shows it */
         bool fixable;
         const FindingFix *fix;
         const Hint *hints; /* all commands, also those in the evidence */

@@ -119,7 +119,7 @@ else
     'waiting-text' : [[], kinds],
     'wal-head' : [[], disk],
     'whether-to-recover' : [[], engine],
-    'word-wrap' : [['../../src/cli/word-wrap.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
+    'word-wrap' : [[], guidance],
   }
   foreach name, parts : unit_tests
     test(name,

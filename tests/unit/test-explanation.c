@@ -158,14 +158,15 @@ static void test_remote_hints_name_their_host(void **state) {
 static void test_fields(void **state) {
         static const struct {
                 size_t width;
-                const char *text, *command, *expected;
+                const char *text, *command, *expected, *comment;
         } rows[] = {
                 { 0, "one two three four five: x -y", "x -y", " A: one two three four five: x -y\n" },
                 { 17, "one two größe four\033five", NULL, " A: one two größe\n    four five\n" },
                 { 17, "see: x 'a  b' c d e f g", "x 'a  b' c d e f g", " A: see:\n      x 'a  b' c d e f g\n" },
                 { 17, "run \"x a b c d e f\" now", "x a b c d e f", " A: run\n    \"x a b c d e f\"\n    now\n" },
                 { 17, "see: dhetcd show 0badcafe", NULL, " A: see:\n    dhetcd show 0badcafe\n" },
-                { 17, "x -y # one two three", "x -y", " A: x -y\n    # one two\n    # three\n" },
+                { 17, "x -y", "x -y", " A: x -y\n    # one two\n    # three\n", "one two three" },
+                { 17, "x -y", "x -y", " A: x -y # one\n", "one" },
                 { 17, "| one two three", NULL, " A: | one two\n    |   three\n" },
                 { 1, "one two", "absent", " A: one\n    two\n" },
         };
@@ -176,7 +177,8 @@ static void test_fields(void **state) {
                 FieldLayout layout = { open_memstream(&text, &size), 2, rows[i].width,
                                        (char *[]){ "dhetcd show 0badcafe", NULL } };
 
-                field_print(&layout, "A", rows[i].text, rows[i].command);
+                field_print_text(&layout, field_print_label(&layout, "A"), rows[i].text, rows[i].command,
+                                 rows[i].comment);
                 assert_int_equal(fclose(layout.f), 0);
                 assert_string_equal(text, rows[i].expected);
         }

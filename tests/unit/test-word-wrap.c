@@ -2,10 +2,7 @@
 
 #include "test-util.h"
 
-#include "cli/cli.h"
-#include "cli/word-wrap.h"
-
-Args args; /* of dhetcd.c */
+#include "guidance/field.h"
 
 static void test_keep_words(void **state) {
         static const char *const table[][2] = {

@@ -56,7 +56,7 @@ static void print_row_details(const DoctorAnswer *answer, const FindingRecord *f
 
         for (const FindingRecord *f = first; f; f = next) {
                 next = find_in_row(answer, f, f + 1);
-                field_print_evidence(&layout, f);
+                finding_print_evidence(&layout, f);
                 if (f->command && !(next && streq(next->command, f->command) && streq(next->where, f->where)))
                         finding_print_fix(&layout, f);
         }

@@ -2,6 +2,7 @@
 
 #include "check.h"
 #include "basic/advice.h"
+#include "guidance/field.h"
 
 #include <assert.h>
 
@@ -65,6 +66,11 @@ void finding_take_command(Finding *f, const char *where, Error *command) {
                 set_text(&f->command, command);
         }
         free(command);
+}
+
+void finding_check_command(Finding *f, const char *command, const char *comment) {
+        finding_command(f, /* where= */ NULL, "%s", command, advise_text("%s", comment));
+        f->only_checks = true;
 }
 
 void finding_take_message(Finding *f, Error *message) {
@@ -181,7 +187,7 @@ static const char *command_with_comment(const Finding *f, Pool **pool) {
         FOREACH_ITEM (hint, f->command, hints) {
                 _cleanup_free_ char *text = hint_to_string(hint);
 
-                line = pool_format(pool, "%s%s%s", line, hint == f->command->hints ? " # " : ". ", text);
+                line = pool_format(pool, "%s%s%s", line, hint == f->command->hints ? SHELL_COMMENT : ". ", text);
         }
         return line;
 }
@@ -221,6 +227,7 @@ FindingRecord finding_to_record(const Finding *f, Pool **pool) {
                 .evidence = f->evidence->text,
                 .command = f->command ? command_with_comment(f, pool) : NULL,
                 .where = f->where,
+                .only_checks = f->only_checks,
                 .fixable = f->fix,
                 .fix = f->fix,
                 .hints = all->hints,

@@ -61,7 +61,8 @@ struct Finding {
         FindingFix *fix; /* what "doctor --fix" needs; NULL: it is not fixable */
         NextSteps steps; /* only `next` and `give_up`; see finding_steps() */
         int error;
-        bool known; /* the baseline has it */
+        bool known;       /* the baseline has it */
+        bool only_checks; /* see finding_check_command() */
 };
 
 typedef struct Findings {
@@ -104,6 +105,9 @@ struct Examiner {
 #define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
 #define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))
 void finding_fix(Finding *f, const FindingFix *fix); /* copies it */
+
+/* For a finding that no command can fix. Programs expect one, so it gets a command that only looks again. */
+void finding_check_command(Finding *f, const char *command, const char *comment);
 
 /* Gives the finding the steps for a site. Its command consists of the first steps, as far as they can run unasked. */
 void finding_steps(Examiner *e, Finding *f, const SiteFacts *site);

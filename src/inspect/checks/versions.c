@@ -193,6 +193,6 @@ void check_version_hazards(Examiner *e) {
 
         version_hazards(version_of(usual), texts, /* avoided= */ NULL);
         json_array_foreach (texts, i, text)
-                finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL, "etcd --version",
-                                advise_text("nothing to do now; upgrade etcd when possible"));
+                finding_check_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), "etcd --version",
+                                      "nothing to do now; upgrade etcd when possible");
 }
