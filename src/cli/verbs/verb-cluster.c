@@ -112,8 +112,13 @@ static bool cluster_is_healthy(const ClusterStatus *cluster) {
         return true;
 }
 
-int cluster_print(const ClusterStatus *cluster) {
+int cluster_print(const ClusterStatus *cluster, bool brief) {
         _cleanup_json_ json_t *rows = json_array();
+
+        if (brief && cluster_is_healthy(cluster)) {
+                print_cluster_summary(cluster);
+                return EXIT_DONE;
+        }
 
         FOREACH_ITEM (member, cluster, members) {
                 MemberStatus row = *member;
@@ -149,7 +154,7 @@ int verb_cluster(int argc, char **argv) {
         if (args.json != JSON_OFF)
                 k = print_json(json_object_get(json, "cluster"));
         else
-                k = cluster_print(answer.cluster);
+                k = cluster_print(answer.cluster, /* brief= */ false);
         if (k != EXIT_DONE)
                 return k;
 

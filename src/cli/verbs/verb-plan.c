@@ -69,19 +69,29 @@ static json_t *step_to_row(const ForecastStep *s, size_t n_hosts) {
 
         return json_pack("{sI ss? so so so so ss?}", "index", (json_int_t) s->index, "step", s->step, "time",
                          time_to_cell(s), "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts,
-                         "title", s->title);
+                         "title", s->skipped && s->why ? s->why : s->title);
+}
+
+/* Only the steps that interrupt something are explained. The totals give the condition of a pause that may not occur. */
+static bool needs_footnote(const ForecastStep *s) {
+        if (s->skipped || !s->why)
+                return false;
+        if (s->outage_seconds > 0)
+                return !s->perhaps;
+        return s->runs_installer || strv_length(s->restarts) > 0;
 }
 
 /* A reason that several steps share is printed for the first of them. */
-static void print_reasons(const Forecast *forecast) {
+static void print_footnotes(const Forecast *forecast) {
         _cleanup_strv_ char **printed = NULL;
 
         FOREACH_ITEM (s, forecast, steps) {
-                if (!s->why || strv_contains(printed, s->why))
+                if (s->point_of_no_return && !s->skipped)
+                        printf("Step %u is the point of no return: later steps are not rolled back.\n", s->index);
+                if (!needs_footnote(s) || strv_contains(printed, s->why))
                         continue;
 
-                printf("%sStep %u%s: ", printed ? "" : "\n", s->index, s->skipped ? " is skipped" : "");
-                print_clean_line(stdout, "%s", s->why);
+                print_clean_line(stdout, "Step %u: %s", s->index, s->why);
                 strv_append(&printed, s->why);
         }
 }
@@ -107,7 +117,8 @@ static void print_totals(const Forecast *forecast) {
         unsigned outage = forecast->outage_seconds;
         unsigned most = outage_at_most(forecast);
 
-        printf("\nEstimated duration: %u s. ", seconds_without_skipped(forecast));
+        printf("Estimated duration: %u s%s. ", seconds_without_skipped(forecast),
+               args.installer_dir ? ", plus the installer" : "");
         if (outage > 0 && most > outage)
                 printf("Writes pause for up to %u s, or %u s if the generator creates a new CA.\n", outage, most);
         else if (outage > 0)
@@ -116,8 +127,6 @@ static void print_totals(const Forecast *forecast) {
                 printf("Writes pause for up to %u s if the generator creates a new CA.\n", most);
         else
                 puts("No etcd outage is expected.");
-        if (args.installer_dir)
-                puts("The installer's run time and Deephaven's downtime are not included.");
         if (forecast->members_after > 0) /* Some jobs do not count the members. */
                 printf("Afterwards: %u voting member%s.\n", forecast->members_after,
                        forecast->members_after == 1 ? "" : "s");
@@ -131,7 +140,8 @@ static int print_planned_steps(const PlanAnswer *v) {
                 if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
                         return client_fail(-EILSEQ);
         table_show(columns, ELEMENTSOF(columns), rows);
-        print_reasons(forecast);
+        putchar('\n');
+        print_footnotes(forecast);
         print_totals(forecast);
         return EXIT_DONE;
 }
@@ -189,7 +199,7 @@ static int print_plan(const char *kind, const PlanAnswer *v, const char *running
         int k = EXIT_DONE;
 
         if (cluster)
-                k = cluster_print(cluster);
+                k = cluster_print(cluster, /* brief= */ true);
         putchar('\n');
         print_pending_changes(v->pending_changes, v->n_pending_changes);
         if (k == EXIT_DONE && !v->refused)

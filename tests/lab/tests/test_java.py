@@ -120,7 +120,7 @@ class ThreeMembers(JavaCase):
 
     def test_renew(self):
         running = self.start("running")
-        self.assertIn("cannot reconnect until it is restarted", self.job("plan", "renew"))
+        self.assertIn("cannot reconnect until it is restarted", self.job("plan", "renew", "--json=short"))
         self.assertRegex(self.job("renew", "--yes"), "Restart the Deephaven processes .* new CA")
         self.assert_goes_on(running)
         new = self.start("new")
