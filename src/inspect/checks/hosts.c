@@ -325,7 +325,7 @@ void check_job_open(Examiner *e, const ViewHost *h) {
 void add_unchecked_as(Examiner *e, const char *host, const char *subject, const char *what, const Error *why) {
         Finding *f = finding_add(e, host, subject, "%s could not be checked: %s", what, why);
 
-        finding_command(f, NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
+        finding_check_command(f, "dhetcd doctor", "checks again");
         finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
 }
 
