@@ -132,7 +132,7 @@ static const char *describe_death(Work *w, const TxnRecords *records) {
         if (NOTES(w, job_notes).crash)
                 return NOTES(w, job_notes).crash;
         if (!w->taken_over_from && txn_began_in_other_boot(records))
-                return "was interrupted, and its host has rebooted or lost power";
+                return "was ended by a reboot or a power failure";
         if (streq(getenv("EXIT_STATUS"), "KILL"))
                 return "was killed by signal 9, perhaps for lack of memory";
         return NULL;
