@@ -77,7 +77,7 @@ static int decide_on_other_roles(Work *w, const CnfNode *node, Error **reterr) {
                             old_node_advise_all_roles(w, node));
 
         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
-                   "%s will be deleted from " CNF_FILE ", and the site loses its other roles (%s)", old, roles);
+                   "This job deletes %s from " CNF_FILE ", and the site loses its other roles (%s)", old, roles);
 
         r = NOTE(w, install_notes, old_name, node->name, reterr);
         if (r < 0)

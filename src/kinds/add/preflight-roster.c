@@ -261,7 +261,7 @@ static int plan_as_dead(Work *w, const EtcdMember *old, const char *state) {
 
         work_old_member(w)->role = ROLE_LEFT;
         work_old_member(w)->reach = REACH_LOST;
-        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s %s, so it will be removed before %s is added",
+        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s %s, so this job removes it before adding %s",
                    w->request->old, state, w->request->nodes[0]);
         return 0;
 }

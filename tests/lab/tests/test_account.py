@@ -129,7 +129,7 @@ class Account(LabCase):
         body = places["mail"].partition("\n\n")[2]
         self.assertLessEqual(len(body.splitlines()), 26, body)
         self.assertIn("Warning: The job leaves 2 members, an even number", body)
-        self.assertRegex(self.lab.read("dh1", "/root/mail"), r"(?m)^ {7}Warning: .{1,62}\n {16}\S")
+        self.assertRegex(self.lab.read("dh1", "/root/mail"), r"\n\n {7}Warning: .{1,62}\n {16}\S")
         self.assertNotIn("config.yaml", body)
         self.assertIn("config.yaml", places["show"])
         self.assertIn("requested by ", self.sh(f"journalctl -u dhetcd-job-{self.newest_job()['job']}"))
