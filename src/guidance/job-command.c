@@ -145,13 +145,17 @@ char *job_command(const JobCommand *c) {
 }
 
 char *job_command_scheduled(const JobCommand *c, const char *on) {
+        _cleanup_free_ char *command = NULL;
         JobCommand schedule = *c;
 
         if (!is_replacement(c))
                 schedule.options.old = NULL;
         schedule.verb = "schedule";
         schedule.on = on ?: "DATE";
-        return job_command(&schedule);
+        command = job_command(&schedule);
+
+        /* A recurring schedule still exists, and would refuse another one. */
+        return c->options.retry ? format("dhetcd unschedule %s && %s", c->nodes[0], command) : TAKE_PTR(command);
 }
 
 Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) {

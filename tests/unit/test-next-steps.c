@@ -70,6 +70,10 @@ static const struct {
         { "a recurring schedule was missed",
           { JOB(GROW(.scheduled_for = "x", .missed = true, .retry = true), .state = JOB_REFUSED) },
           "repeat: dhetcd schedule\n" },
+        { "the installer of a recurring schedule is outdated",
+          { JOB(GROW(.scheduled_for = "x", .retry = true), .state = JOB_REFUSED, .retry_time = "Sat",
+                .installer_outdated = true) },
+          FIX "repeat: dhetcd unschedule b && dhetcd schedule --installer-dir='DIR' --on=Sat b c\n" },
         { "a timer's job was rolled back", { JOB(GROW(.timer = true), .state = JOB_ROLLED_BACK) }, FIX "repeat\n" },
 
         { "a scheduled job failed between the installer runs, and Deephaven is running",

@@ -165,6 +165,7 @@ class StoppedAddition(StepsCase):
         self.assertEqual((self.pids_of_clients(), self.lab.installer_runs()), (before, 1))
         self.assertIn(f"The schedule of {NEW[0]} does that", self.said("doctor", expect=FOUND))
 
+        self.said("unschedule", NEW[0])
         self.typed(re.sub("--on='[^']+'", f"--no-check --on='{clock(12)}'", step["command"]))
         self.wait("the second job", lambda: self.newest_job()["job"] != job["job"])
         self.assertEqual(self.ended()["state"], "succeeded")
