@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Masks passwords and private keys in the output of Deephaven's scripts, which may trace their commands. This is best
- * effort: an unknown or encoded password is not recognized. */
+/* Decides what is secret, for every output of dhetcd. A secret is recognized by its name, as in DH_LDAP_PASSWORD= or
+ * -Dx.password=, by its place in a URL, by the form of a private key, or because it has been added to a Secrets. An
+ * unknown or encoded password without such a context is not recognized. */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -25,16 +26,22 @@ void secrets_done(Secrets *s);
 /* Adds the first line of `text` as a password. */
 void secrets_add(Secrets *s, const char *text);
 
-/* These add the passwords of a configuration package, and those of this host's client directories and package. Files
- * that cannot be read are skipped. */
+/* These add the passwords of a configuration package, and those of this host's client directories, package and
+ * installed cluster.cnf. Files that cannot be read are skipped. */
 void secrets_add_package(Secrets *s, const char *path);
 void secrets_add_host(Secrets *s);
 
-/* Returns whether the name of a setting, or a prompt, has a word such as "password" or "token". */
-bool secret_is_suggested(const char *name);
+/* These return whether a setting, the text of a configuration file, or a file is or contains a secret. The hash
+ * of such a file must not be logged, because a reader of the journal could test guesses against it. */
+bool setting_has_secret(const char *name, const char *value);
+bool text_has_secret(const char *text);
+bool file_has_secret(const char *path);
 
-/* These add what the scripts and the installer are given: every answer that Answer= takes from a file, and those other
- * answers, variables of Environment= and settings of cluster.cnf whose prompt or name suggests a password. */
+/* Adds the secrets in the text of a configuration file, or in a diff of it. */
+void secrets_add_text(Secrets *s, const char *text);
+
+/* These add what the scripts and the installer are given: every answer that Answer= takes from a file, and the secrets
+ * in the other answers, in Environment= and in cluster.cnf. */
 void secrets_add_settings(Secrets *s, const Config *config);
 void secrets_add_cnf(Secrets *s, const ClusterCnf *cnf);
 

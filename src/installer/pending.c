@@ -14,9 +14,8 @@ static bool is_edit_of_job(const Work *w, const CnfChange *change) {
         return change->membership || (change->drops_etcd_node && w->request->options.all_roles);
 }
 
-static void log_change(Work *w, const CnfChange *change, const char *name) {
-        _cleanup_free_ char *text =
-                format("%s: %s -> %s", name, change->from ?: "(not set)", change->to ?: "(not set)");
+static void log_change(Work *w, const CnfChange *change) {
+        _cleanup_free_ char *text = cnf_change_describe(change);
 
         /* The changes are reported again before each run of the installer. */
         if (strv_contains(installer_state(w)->logged_changes, text))
@@ -55,7 +54,7 @@ int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
         FOREACH_ITEM (change, pending, items) {
                 _cleanup_free_ char *name = cnf_change_name(change);
 
-                log_change(w, change, name);
+                log_change(w, change);
                 if (!is_edit_of_job(w, change))
                         strv_append_once(&names, name);
         }

@@ -58,6 +58,95 @@ static void test_settings_and_cluster_cnf(void **state) {
         expect_unchanged(&s, "/etc/passwords false example.com yes passenger passive");
 }
 
+static Secrets secrets_of_cnf(const char *text) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        Secrets s = {};
+
+        assert_int_equal(cluster_cnf_parse(text, strlen(text), &cnf, NULL), 0);
+        secrets_add_cnf(&s, cnf);
+        return s;
+}
+
+/* A setting that is masked as a pending change is masked wherever its secret appears, even without its name. */
+static void test_secret_settings(void **state) {
+        static const char *const cases[][3] = {
+                { "DH_LDAP_BINDPW", "Marker", "Marker" },
+                { "DH_KEYSTORE_PASSWORD", "/Marker", "/Marker" },
+                { "DH_KEYSTORE_PASSWORD_2", "/tmp/Marker", "/tmp/Marker" },
+                { "DH_API_KEY", "/Mar/ker+1=", "/Mar/ker+1=" },
+                { "DH_DB_PWD", "Mar\\$ker", "Mar$ker" },
+                { "DH_HSM_PIN", "4711", "4711" },
+                { "DH_PROXY_URL", "https://svc:Mar/k@er@proxy.example.com:3128", "Mar/k@er" },
+                { "DH_PROXY", "svc:Marker@proxy:3128", "Marker" },
+                { "DH_REPOSITORY", "https://Marker@git.example.com/site", "Marker" },
+                { "DH_DB", "jdbc:mysql://db:3306/x?user=a&password=Marker", "Marker" },
+                { "DH_JAVA_OPTS", "-Xmx4g -Djavax.net.ssl.keyStorePassword=Marker -Dx=1", "Marker" },
+                { "DH_JAVA_OPTS", "-Dapi.key='Mar ker' -Dx=1", "Mar ker" },
+                { "DH_ARGS", "-storepass Marker -v", "Marker" },
+                { "DH_ARGS", "-passin pass:Marker", "pass:Marker" },
+                { "DH_HEADER", "Authorization: Bearer Marker", "Marker" },
+                { "DH_NOTE", "the password is Marker", "the password is Marker" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++)
+                for (int commented = 0; commented <= 1; commented++) {
+                        _cleanup_free_ char *text =
+                                format("%s%s=\"%s\"\n", commented ? "#" : "", cases[i][0], cases[i][1]);
+                        _cleanup_(secrets_done) Secrets s = secrets_of_cnf(text);
+
+                        assert_true(setting_has_secret(cases[i][0], cases[i][1]));
+                        assert_true(text_has_secret(text));
+                        if (!commented || !streq(cases[i][0], "DH_NOTE"))
+                                expect(&s, cases[i][2], SECRET_MASK);
+                }
+}
+
+static void test_ordinary_settings(void **state) {
+        static const char *const cases[][2] = {
+                { "DH_VERSION", "1.20240517.344" },
+                { "DH_SSH_KEY", "/etc/ssh/id" },
+                { "DH_KEYSTORE", "/missing/keystore.p12" },
+                { "DH_KEYSTORE_TYPE", "PKCS12" },
+                { "DH_PASSWORD_FILE", "passwords.txt" },
+                { "DH_KEYCLOAK_REALM", "deephaven" },
+                { "DH_NODE_1_HOST", "passive-keys.example.com" },
+                { "DH_TOKEN_URL", "https://auth:8443/token" },
+                { "DH_KDC", "keys.example.com:88" },
+                { "DH_REPOSITORY", "ssh://dh_service@git.example.com/site" },
+                { "DH_MAIL", "ops@example.com" },
+                { "DH_JAVA_OPTS", "-Xmx4g -Djavax.net.ssl.keyStore=/etc/keystore.p12" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_free_ char *line = format("%s=\"%s\"", cases[i][0], cases[i][1]);
+                _cleanup_(secrets_done) Secrets s = secrets_of_cnf(line);
+
+                assert_false(setting_has_secret(cases[i][0], cases[i][1]));
+                expect_unchanged(&s, line);
+        }
+}
+
+static void test_unknown_secrets_in_output(void **state) {
+        Secrets s = {};
+
+        expect(&s, "+ DH_PASSWORD=x", "+ DH_PASSWORD=[masked]");
+        expect(&s, "+ password='it'\\''s new' run", "+ password='[masked]' run");
+        expect(&s, "+ opts='-Dx.password=new -Xmx4g'", "+ opts='-Dx.password=[masked] -Xmx4g'");
+        expect(&s, "+ curl https://svc:new@proxy:3128/x", "+ curl https://svc:[masked]@proxy:3128/x");
+        expect(&s, "+ login --password new --verbose", "+ login --password [masked] --verbose");
+        expect(&s, "-  password: new", "-  password: [masked]");
+        expect(&s, "{\"token\":\"new\",\"ttl\":5}", "{\"token\":\"[masked]\",\"ttl\":5}");
+
+        expect_unchanged(&s, "cat: /etc/client/root/password: No such file or directory");
+        expect_unchanged(&s, "dh_service@dh2: Permission denied (publickey,password).");
+        expect_unchanged(&s, "sudo: a password is required");
+        expect_unchanged(&s, "[sudo] password for dh_service: ");
+        expect_unchanged(&s, "+ ssh -o PasswordAuthentication=no -o StrictHostKeyChecking=accept-new dh2");
+        expect_unchanged(&s, "+ openssl req -keyout server.key -key ca.key; key=name PWD=/missing");
+        expect_unchanged(&s, "initial-cluster-token: cdda65eca");
+        expect_unchanged(&s, "PASS: dh2 is reachable");
+}
+
 static void test_private_keys(void **state) {
         Secrets s = {};
 
@@ -117,6 +206,9 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_passwords),
                 cmocka_unit_test(test_settings_and_cluster_cnf),
+                cmocka_unit_test(test_secret_settings),
+                cmocka_unit_test(test_ordinary_settings),
+                cmocka_unit_test(test_unknown_secrets_in_output),
                 cmocka_unit_test(test_private_keys),
                 cmocka_unit_test(test_label_without_a_key),
                 cmocka_unit_test(test_password_in_two_reads),

@@ -125,15 +125,10 @@ static bool is_membership_change(const json_t *before, const json_t *after, cons
                                              starts_with(name, "ROLE_") || json_object_size(after) == 2);
 }
 
-static bool looks_secret(const char *name, const char *value) {
-        return streq(name, OTHER_LINES) || secret_is_suggested(name) || secret_is_suggested(value) ||
-               (strstr(value, "://") && strchr(value, '@'));
-}
-
 static const char *show_value(Pool **pool, const char *name, const char *value) {
         if (!value)
                 return NULL;
-        if (looks_secret(name, value))
+        if (streq(name, OTHER_LINES) || setting_has_secret(name, value))
                 return SECRET_MASK;
         return pool_strdup(pool, SHORT(value));
 }
@@ -245,6 +240,12 @@ char *cnf_change_name(const CnfChange *change) {
         if (!change->node)
                 return xstrdup(change->setting);
         return format("%s of node %s", change->setting, change->node);
+}
+
+char *cnf_change_describe(const CnfChange *change) {
+        _cleanup_free_ char *name = cnf_change_name(change);
+
+        return format("%s: %s -> %s", name, change->from ?: "(not set)", change->to ?: "(not set)");
 }
 
 char *cnf_change_names_join(char *const *names) {

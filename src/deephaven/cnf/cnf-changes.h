@@ -43,5 +43,8 @@ int cnf_record_directory(const char *dir, char **ret, Error **reterr) _must_chec
 /* Returns the name of the setting, such as "DH_VERSION" or "ROLE_MERGE of node dh4". Caller frees. */
 char *cnf_change_name(const CnfChange *change);
 
+/* Returns "NAME: FROM -> TO". Caller frees. */
+char *cnf_change_describe(const CnfChange *change);
+
 /* Joins the first few of such names, and counts the others. Caller frees. */
 char *cnf_change_names_join(char *const *names);

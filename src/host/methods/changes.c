@@ -2,6 +2,7 @@
 
 /* Changes: what a job has changed of this host's files, from its first snapshot to that of a step. */
 
+#include "deephaven/secrets.h"
 #include "systemd/stopped-member.h"
 #include "snapshot.h"
 #include "txn/snapshot.h"
@@ -22,24 +23,21 @@ static void drop_start_block(json_t *changes) {
         }
 }
 
-/* Returns whether the text may contain a password, also in a URL. */
-static bool may_be_secret(const char *line) {
-        const char *url = strstr(line, "://");
+static int hide_secrets(Secrets *secrets, json_t *change) {
+        _cleanup_free_ char *diff = copy_or_null(json_get_string(change, "diff")), *joined = NULL;
+        _cleanup_strv_ char **lines = NULL;
 
-        return strcasestr(line, "passw") || strcasestr(line, "secret") || (url && strchr(url, '@'));
-}
+        if (!diff)
+                return 0;
 
-static int hide_secrets(json_t *change) {
-        _cleanup_free_ char *diff = xstrdup(json_get_string(change, "diff") ?: "");
-        char *end;
+        secrets_add_text(secrets, diff);
+        for (char *rest = diff, *line; (line = strsep(&rest, "\n"));) {
+                _cleanup_free_ char *masked = secrets_mask(secrets, line, strlen(line));
 
-        for (char *line = diff; (end = strchr(line, '\n')); line = end + 1) {
-                *end = '\0';
-                if (may_be_secret(line))
-                        memset(line + 1, '*', (size_t) (end - line) - 1);
-                *end = '\n';
+                strv_append(&lines, masked);
         }
-        return *diff ? json_object_set_new(change, "diff", json_string(diff)) : 0;
+        joined = strv_join(lines, "\n");
+        return json_object_set_new(change, "diff", json_string(joined));
 }
 
 /* For users who may read this host's configuration: passwords, keys and certificates are only reported as changed. */
@@ -47,6 +45,7 @@ int changes_run(const Call *c, json_t **ret, Error **reterr) {
         static const char *const shown[] = { "config.yaml", "endpoints", DH_ETCD_UNIT, NULL };
         _cleanup_free_ char *first = NULL, *last = call_snapshot(c, c->step);
         _cleanup_json_ json_t *changes = NULL;
+        _cleanup_(secrets_done) Secrets secrets = {};
         json_t *change;
         size_t i;
         int r = first_snapshot(c, &first, reterr);
@@ -56,8 +55,9 @@ int changes_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
         drop_start_block(changes);
+        secrets_add_host(&secrets);
         json_array_foreach (changes, i, change)
-                if (hide_secrets(change) < 0)
+                if (hide_secrets(&secrets, change) < 0)
                         return -EILSEQ;
         *ret = changes_answer_write(&(ChangesAnswer){ .changes = changes });
         return *ret ? 0 : -EILSEQ;
