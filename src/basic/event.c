@@ -139,11 +139,5 @@ void log_file_change(EventContext context, const char *path, const char *before,
         context.files = files;
         context.phase = undo ? "undone" : "done";
 
-        /* A hash would let any reader of the journal test guesses of a password. */
-        if (!strcasestr(basename(path), "passw")) {
-                context.before = before;
-                context.after = after;
-        }
-
         log_event(EVENT_FILE_CHANGED, LOG_INFO, &context, "%s %s", describe_file_change(before, after, undo), name);
 }

@@ -9,6 +9,7 @@
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "deephaven/secrets.h"
 #include "defrag-copy.h"
 #include "disk/lock-file.h"
 #include "disk/own-address.h"
@@ -50,6 +51,10 @@ static void on_file_change(const char *path, const char *before, const char *aft
         EventContext context = call_context(c);
 
         context.job_units = c->plan.job.units;
+        if (!file_has_secret(path)) {
+                context.before = before;
+                context.after = after;
+        }
         log_file_change(context, path, before, after, undo);
 }
 

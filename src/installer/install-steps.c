@@ -27,14 +27,24 @@
 
 /* ---- cluster.cnf ---- */
 
+static void log_edit(Work *w, const ClusterCnf *before, const Installer *i) {
+        _cleanup_(cnf_changes_done) CnfChanges changes = cnf_changes_between(before, i->cnf);
+        EventContext context = work_context(w, /* h= */ NULL);
+
+        FOREACH_ITEM (change, &changes, items) {
+                _cleanup_free_ char *text = cnf_change_describe(change);
+
+                log_event(EVENT_FILE_DIFF, LOG_INFO, &context, "Edited in %s/" CNF_FILE ": %s", i->dir, text);
+        }
+        install_log_cnf_change(w, i, before, /* undo= */ false);
+}
+
 /* Runs a program that may change the folder, and so inspects that again. */
 static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd end = {};
+        _cleanup_(cluster_cnf_freep) ClusterCnf *before = NULL;
         _cleanup_free_ Error *why = NULL;
-        char before[DIGEST_HEX_SIZE];
         int r;
-
-        digest_bytes(i->cnf->text, strlen(i->cnf->text), before);
 
         r = program_run_watched(w, p, &end, &why);
         if (r < 0) {
@@ -44,17 +54,19 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
                 return fail_with(reterr, r, why);
         }
 
+        before = TAKE_PTR(i->cnf);
         installer_done(i);
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
         if (r < 0)
                 return r;
 
-        install_log_cnf_change(w, i, before, /* undo= */ false);
+        log_edit(w, before, i);
         return 0;
 }
 
 /* Adds the missing nodes, and drops the generated part. "dhetcd cnf add" runs as the folder's owner, so that whoever
- * can change the folder gains no other account's rights. */
+ * can change the folder gains no other account's rights. It must not print its diff, in which a comment or a context
+ * line may contain a password. */
 static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reterr) {
         _cleanup_free_ char *option = format("--installer-dir=%s", i->dir);
         _cleanup_strv_ char **still_missing = NULL, **argv = NULL;
@@ -64,6 +76,7 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
                 return 0;
 
         argv = strv_copy((char *[]){ (char *) DHETCD_BIN_DIR "/dhetcd", (char *) "cnf", (char *) "add", option, NULL });
+        strv_append(&argv, "--quiet");
         STRV_FOREACH (node, missing)
                 strv_append(&argv, *node);
 
@@ -96,9 +109,8 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
 static int remove_old_node(Work *w, Installer *i, const OldNodeEdit *edit, Error **reterr) {
         static const char program[] = DHETCD_BIN_DIR "/dhetcd";
         _cleanup_free_ char *option = format("--installer-dir=%s", i->dir);
-        const char *const argv[] = { program, "cnf",      "remove",
-                                     option,  edit->node, edit->all_roles ? "--all-roles" : NULL,
-                                     NULL };
+        const char *all_roles = edit->all_roles ? "--all-roles" : NULL;
+        const char *const argv[] = { program, "cnf", "remove", option, "--quiet", edit->node, all_roles, NULL };
         int r;
 
         work_progress(w, "removing %s from the etcd nodes of %s/" CNF_FILE, edit->node, i->dir);

@@ -42,6 +42,6 @@ void install_undo_cnf(Work *w);
 /* Restores cluster.cnf and the generated scripts to their state before the job. Logs a warning if it cannot. */
 bool install_restore_cnf(Work *w);
 
-/* Logs the change of cluster.cnf if its content in `i` no longer has the digest `before`. */
-void install_log_cnf_change(const Work *w, const Installer *i, const char *before, bool undo);
+/* Logs the change of cluster.cnf if its content in `i` differs from `before`. */
+void install_log_cnf_change(const Work *w, const Installer *i, const ClusterCnf *before, bool undo);
 Error *install_again_missing(Work *w);

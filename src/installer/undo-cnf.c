@@ -4,6 +4,7 @@
  * would stop Deephaven and fail. As long as master_install.sh has not begun, the job can undo its own edit. */
 
 #include "basic/digest.h"
+#include "deephaven/secrets.h"
 #include "disk/installer-run.h"
 #include "folder.h"
 #include "install.h"
@@ -21,13 +22,21 @@ static int run_as_owner(Work *w, const char *name, const Installer *i, const cha
         return program_run(w, &(Program){ name, i, argv, deadline, .is_query = true }, &end, reterr);
 }
 
-void install_log_cnf_change(const Work *w, const Installer *i, const char *before, bool undo) {
+void install_log_cnf_change(const Work *w, const Installer *i, const ClusterCnf *before, bool undo) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, i->dir);
-        char after[DIGEST_HEX_SIZE];
+        char old[DIGEST_HEX_SIZE], new[DIGEST_HEX_SIZE];
+        EventContext context = work_context(w, /* h= */ NULL);
 
-        digest_bytes(i->cnf->text, strlen(i->cnf->text), after);
-        if (!streq(before, after))
-                log_file_change(work_context(w, /* h= */ NULL), path, before, after, undo);
+        digest_bytes(before->text, strlen(before->text), old);
+        digest_bytes(i->cnf->text, strlen(i->cnf->text), new);
+        if (streq(old, new))
+                return;
+
+        if (!text_has_secret(before->text) && !text_has_secret(i->cnf->text)) {
+                context.before = old;
+                context.after = new;
+        }
+        log_file_change(context, path, old, new, undo);
 }
 
 static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
@@ -37,6 +46,7 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         };
         uint64_t deadline = now_boot() + UNDO_TIMEOUT;
         _cleanup_(installer_done) Installer i = {};
+        _cleanup_(cluster_cnf_freep) ClusterCnf *edited = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -57,12 +67,13 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         if (r < 0)
                 return fail_prefix(reterr, r, "the file was restored, but the installer's scripts were not");
 
+        edited = TAKE_PTR(i.cnf);
         installer_done(&i);
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
         if (r < 0)
                 return r;
 
-        install_log_cnf_change(w, &i, digest, /* undo= */ true);
+        install_log_cnf_change(w, &i, edited, /* undo= */ true);
         if (i.jar)
                 return fail(reterr, -EUCLEAN, "the jar did not regenerate the scripts");
         return 0;

@@ -390,8 +390,9 @@ class GrowWhole(InstallerCase):
         self.assertEqual(self.newest_job()["state"], "refused")
         without_names = cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}")
         self.lab.write("dh1", CNF, without_names)
-        self.assertIn(f"+DH_NODE_2_ADDRESS={address(2)}", self.grow(address(2), expect=REFUSED))
-        for text, says in ((cnf(2), f"cnf remove --installer-dir='{DIR}' {address(2)}"), (cnf(1), "+DH_NODE_2_NAME=dh2")):
+        self.assertIn(f"ADDRESS of node {address(2)}: (not set) -> {address(2)}", self.grow(address(2), expect=REFUSED))
+        for text, says in ((cnf(2), f"cnf remove --installer-dir='{DIR}' {address(2)}"),
+                           (cnf(1), "NAME of node dh2: (not set) -> dh2")):
             self.lab.write("dh1", CNF, text)
             said = self.grow(address(2), expect=REFUSED)
             self.assertIn(says, said)
@@ -422,7 +423,7 @@ class GrowWhole(InstallerCase):
 
         # The second node fails: both are undone; the same command goes on from there.
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.assertIn("+DH_NODE_3_NAME=dh3", self.grow(address(2), address(3), expect=ROLLED_BACK))
+        self.assertIn("NAME of node dh3: (not set) -> dh3", self.grow(address(2), address(3), expect=ROLLED_BACK))
         self.assert_unchanged(before, list_before)
         self.lab.fix("dh3", "enable_dh_etcd_systemd")
 
@@ -437,7 +438,7 @@ class GrowWhole(InstallerCase):
         self.assert_voters(3)
         self.lab.fix("dh1")
         said = self.grow(address(2), address(3))
-        self.assertNotIn("+DH_NODE", said)
+        self.assertNotIn("Edited in", said)
         self.assertIn("the nodes are already members of the cluster", said)
         self.assertIn("no member was added", self.newest_job()["text"])
         self.assertIn("Installation complete", said)

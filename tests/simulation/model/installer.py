@@ -71,9 +71,9 @@ class Installer:
         if method in PHASES:
             return self.run_phase(all_nodes(CNF.read_text()))
         if method == "edit-cnf" and argv[2] == "remove":
-            self.remove_node(number_of(argv[4]), "--all-roles" in argv)
+            self.remove_node(number_of(argv[5]), "--all-roles" in argv)
         elif method == "edit-cnf":
-            self.add_nodes(argv[4:])
+            self.add_nodes(argv[5:])
         elif method == "undo-cnf":
             require(not self.runs, "cluster.cnf was restored although the installer had run")
             local.write(CNF, self.original.encode())
