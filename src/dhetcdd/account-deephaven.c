@@ -352,6 +352,16 @@ static void add_cnf_changes(JobView *view) {
                 job_view_add_line(view, CNF_FILE, "has pending changes that this job did not make: %s", names);
 }
 
+static void add_deleted_settings(JobView *view) {
+        _cleanup_free_ char *names = NULL;
+
+        if (strv_length(view->notes.cnf_deleted) == 0)
+                return;
+
+        names = cnf_change_names_join(view->notes.cnf_deleted);
+        job_view_add_line(view, CNF_FILE, "the job deleted %s from the generated section below DH_NODE_COUNT=", names);
+}
+
 void account_add_deephaven(JobView *view) {
         if (view->notes.deephaven) {
                 add_running(view);
@@ -362,6 +372,7 @@ void account_add_deephaven(JobView *view) {
                 add_unchecked_hosts(view);
         }
         add_cnf_changes(view);
+        add_deleted_settings(view);
         FOREACH_ITEM (outage, &view->notes, installer_outages)
                 add_outage(view, outage);
 }

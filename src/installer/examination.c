@@ -120,14 +120,23 @@ static int list_future_nodes(const Work *w, const Installer *i, char *const *mis
 }
 
 static int report_pending_changes(Work *w, const Installer *i, char *const *missing, Error **reterr) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL;
+        _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL, *edited = NULL;
         int r;
 
         r = future_cnf(w, i, missing, /* for_last_run= */ true, &future, reterr);
         if (r < 0)
                 return r;
 
-        return pending_changes_report(w, future, reterr);
+        if (!i->outdated && cluster_cnf_has_generated(future))
+                return pending_changes_report(w, future, reterr);
+
+        pending_changes_foresee_deletion(w, i->cnf);
+
+        r = cluster_cnf_parse(future->text, future->generated, &edited, reterr);
+        if (r < 0)
+                return r;
+
+        return pending_changes_report(w, edited, reterr);
 }
 
 static int find_jar(Work *w, Installer *i, Error **reterr) {

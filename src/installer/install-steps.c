@@ -160,7 +160,7 @@ static int note_edit(Work *w, const char *original, const Installer *i, Error **
 }
 
 /* Edits cluster.cnf, and runs the jar, as far as either is needed. */
-static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
+static int edit_and_generate(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun earlier = {};
         _cleanup_strv_ char **missing = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *own = NULL;
@@ -168,10 +168,6 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         OldNodeEdit old;
         bool edits;
         int r;
-
-        r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
-        if (r < 0)
-                return r;
 
         digest_bytes(i->cnf->text, strlen(i->cnf->text), original);
 
@@ -218,6 +214,24 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
                 return r;
 
         return note_edit(w, original, i, reterr);
+}
+
+static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *before = NULL;
+        int r;
+
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
+        if (r < 0)
+                return r;
+
+        r = cluster_cnf_parse(i->cnf->text, strlen(i->cnf->text), &before, reterr);
+        if (r < 0)
+                return r;
+
+        r = edit_and_generate(w, deadline, i, reterr);
+        if (i->cnf)
+                RET_GATHER(r, pending_changes_note_deleted(w, before, i->cnf, r < 0 ? NULL : reterr));
+        return r;
 }
 
 /* Without the record, the generated cluster.cnf would look like a run of the installer that a person has begun. */

@@ -6,12 +6,8 @@
 #include "folder.h"
 #include "state.h"
 
-/* The etcd nodes of the file must be the members that a job leaves, which check_cnf_fits() verifies. Any change of them
- * is therefore the edit of this job or of an earlier one. */
 static bool is_edit_of_job(const Work *w, const CnfChange *change) {
-        if (!w->request->kind->adds)
-                return false;
-        return change->membership || (change->drops_etcd_node && w->request->options.all_roles);
+        return w->request->kind->adds && cnf_change_is_routine(change, w->request->options.all_roles);
 }
 
 static void log_change(Work *w, const CnfChange *change) {
@@ -23,6 +19,40 @@ static void log_change(Work *w, const CnfChange *change) {
 
         strv_append(&installer_state(w)->logged_changes, text);
         work_event(w, EVENT_JOB_NOTE, LOG_INFO, NULL, "Pending change in " CNF_FILE ": %s", text);
+}
+
+void pending_changes_foresee_deletion(Work *w, const ClusterCnf *cnf) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = NULL;
+        _cleanup_strv_ char **keys = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        if (installer_state(w)->regenerates_cnf) /* The examination is repeated before each run. */
+                return;
+
+        installer_state(w)->regenerates_cnf = true;
+        if (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) >= 0)
+                cnf_list_appended(cnf, installed, &keys);
+        if (!keys)
+                return;
+
+        list = cnf_change_names_join(keys);
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                   "The job replaces everything from DH_NODE_COUNT= to the end of %s/" CNF_FILE ", which includes %s",
+                   installer_dir(w), list, advise_text("To keep a setting, move it above that line"));
+}
+
+int pending_changes_note_deleted(Work *w, const ClusterCnf *before, const ClusterCnf *after, Error **reterr) {
+        _cleanup_strv_ char **keys = strv_copy(NOTES(w, job_notes).cnf_deleted);
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = NULL;
+        size_t known = strv_length(keys);
+
+        /* If the jar has failed, only the installed file shows what it would have generated. */
+        if (cluster_cnf_has_generated(after))
+                cnf_list_appended(before, after, &keys);
+        else if (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) >= 0)
+                cnf_list_appended(before, installed, &keys);
+
+        return strv_length(keys) > known ? NOTE(w, job_notes, cnf_deleted, keys, reterr) : 0;
 }
 
 int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
@@ -55,7 +85,7 @@ int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
                 _cleanup_free_ char *name = cnf_change_name(change);
 
                 log_change(w, change);
-                if (!is_edit_of_job(w, change))
+                if (!is_edit_of_job(w, change) && !strv_contains(NOTES(w, job_notes).cnf_deleted, name))
                         strv_append_once(&names, name);
         }
 
@@ -64,14 +94,6 @@ int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
         return NOTE(w, job_notes, cnf_changes, names, reterr);
 }
 
-static bool is_pending(const Work *w, const CnfChange *change) {
-        FOREACH_ITEM (other, &installer_state(w)->pending_changes, items)
-                if (streq(other->node, change->node) && streq(other->setting, change->setting))
-                        return true;
-        return false;
-}
-
-/* A new schedule replaces a lost or damaged key, which leaves the earlier schedules without theirs. */
 static int read_key_of_record(const char *record, char **ret, Error **reterr) {
         int r;
 
@@ -83,11 +105,24 @@ static int read_key_of_record(const char *record, char **ret, Error **reterr) {
         return 0;
 }
 
+static int refuse_changes(const char *dir, char *const *edited, char *const *reverted, Error **reterr) {
+        _cleanup_free_ char *list = cnf_change_names_join(edited ?: reverted), *path = format("%s/" CNF_FILE, dir);
+        Advice *compare = advise("To compare the installer's file with the installed one, run",
+                                 "diff " CNF_INSTALLED " %s", SHELL_QUOTED(path));
+
+        if (edited)
+                return fail(reterr, -EUCLEAN, "%s has changed since the job was scheduled: %s", path, list, compare,
+                            advise_text("Undo the edit, or accept it by scheduling the job again"));
+        return fail(reterr, -EUCLEAN, "%s would overwrite what has been installed since the job was scheduled: %s",
+                    path, list, compare,
+                    advise_text("Copy the installed values to that file, or accept it by scheduling the job again"));
+}
+
 int pending_changes_check_approval(Work *w, Error **reterr) {
-        _cleanup_(cnf_changes_done) CnfChanges changes = {};
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = NULL;
+        _cleanup_strv_ char **edited = NULL, **reverted = NULL;
         _cleanup_(installer_done) Installer i = {};
-        _cleanup_free_ char *key = NULL, *list = NULL, *path = NULL;
-        _cleanup_strv_ char **names = NULL;
+        _cleanup_free_ char *key = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
@@ -103,21 +138,9 @@ int pending_changes_check_approval(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        changes = cnf_changes_since(w->request->options.scheduled_cnf, i.cnf, key);
-        FOREACH_ITEM (change, &changes, items) {
-                _cleanup_free_ char *name = cnf_change_name(change);
-                bool was_replaced = change->drops_etcd_node && !is_pending(w, change); /* by a job with --all-roles */
+        (void) (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) < 0);
 
-                if (!is_edit_of_job(w, change) && !was_replaced)
-                        strv_append(&names, name);
-        }
-        if (!names)
-                return 0;
-
-        list = cnf_change_names_join(names);
-        path = format("%s/" CNF_FILE, i.dir);
-        return fail(
-                reterr, -EUCLEAN, "%s has changed since the job was scheduled: %s", path, list,
-                advise("To compare it with the installed file, run", "diff " CNF_INSTALLED " %s", SHELL_QUOTED(path)),
-                advise_text("Undo the edit, or accept it by scheduling the job again"));
+        const CnfRun run = { i.cnf, installed, w->request->options.all_roles, installer_state(w)->regenerates_cnf };
+        cnf_find_unapproved(&run, w->request->options.scheduled_cnf, key, &edited, &reverted);
+        return edited || reverted ? refuse_changes(i.dir, edited, reverted, reterr) : 0;
 }

@@ -11,5 +11,11 @@
  * edit. `cnf` is the file as the installer will get it. */
 int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) _must_check_;
 
-/* Refuses a scheduled run if the settings in cluster.cnf are no longer those that were scheduled. */
+/* The job's edit replaces the generated part, with any settings that a person has appended to it. The first function
+ * warns of that in the examination, and the second notes for the summary what the edit and the jar have deleted. */
+void pending_changes_foresee_deletion(Work *w, const ClusterCnf *cnf);
+int pending_changes_note_deleted(Work *w, const ClusterCnf *before, const ClusterCnf *after,
+                                 Error **reterr) _must_check_;
+
+/* Refuses a scheduled run that would deploy a change which was not pending when it was scheduled. */
 int pending_changes_check_approval(Work *w, Error **reterr) _must_check_;

@@ -23,6 +23,7 @@ typedef struct InstallerState {
 
         CnfChanges pending_changes; /* see pending.h */
         char **logged_changes;
+        bool regenerates_cnf; /* the job runs the jar, so the generated part of cluster.cnf needs no approval */
 } InstallerState;
 
 void *installer_state_new(void);

@@ -207,6 +207,7 @@ typedef struct JobNotes {
         bool partial;                  /* a rehearsal leaves a new node untried */
         bool edited_cnf;               /* the job has changed the installer's cluster.cnf */
         char *const *cnf_changes;      /* the names of the other settings there that differ from the installed file */
+        char *const *cnf_deleted;      /* the keys that a person had appended to the part that the job has replaced */
         bool older_installer;          /* the installer is older than the installed version */
         bool installer_running;        /* master_install.sh is running; never set up to release 1.7.0 */
         bool installer_overdue;        /* it is running, although the job's window has ended */

@@ -10,13 +10,16 @@
 #define MERGE(n) "DH_NODE_" #n "_NAME=m\nDH_NODE_" #n "_ROLE_MERGE=true\n"
 #define ETCD(n) "DH_NODE_" #n "_NAME=e\nDH_NODE_" #n "_INSTALLER_ROUTE=10.0.0.5\nDH_NODE_" #n "_ROLE_ETCD=true\n"
 #define SITE GENERAL INFRA(1) MERGE(2)
+#define GENERATED "DH_NODE_COUNT=2\nDH_NODE_1_FQDN=a\nDH_NODE_2_FQDN=m\nDH_NODE_1_ROLE_MERGE=false\nDH_TIME=1\n"
+#define JAVA(n) "DH_JAVA=" #n "\n"
 
 static const char key[CNF_RECORD_KEY_SIZE + 1] = "0123456789abcdef0123456789abcdef";
 
 static ClusterCnf *parse(const char *text) {
-        ClusterCnf *cnf;
+        ClusterCnf *cnf = NULL;
 
-        assert_int_equal(cluster_cnf_parse(text, strlen(text), &cnf, NULL), 0);
+        if (text)
+                assert_int_equal(cluster_cnf_parse(text, strlen(text), &cnf, NULL), 0);
         return cnf;
 }
 
@@ -34,17 +37,41 @@ static char *describe(const CnfChanges *changes, bool with_values) {
         return lines ? strv_join(lines, "; ") : xstrdup("");
 }
 
-/* The comparison with a schedule's record must find the same settings as that of the files. */
+/* The arguments are the two files when the job is scheduled, and when it runs. An installed file may be NULL. */
+static char *unapproved(const char *installed_then, const char *then, const char *installed_now, const char *now,
+                        CnfRun run) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *a = parse(installed_then), *b = parse(then), *c = parse(installed_now),
+                                                *d = parse(now);
+        _cleanup_free_ char *record = cnf_record_settings(b, a, key);
+        _cleanup_strv_ char **edited = NULL, **reverted = NULL;
+
+        run.cnf = d;
+        run.installed = c;
+        cnf_find_unapproved(&run, record, key, &edited, &reverted);
+        STRV_FOREACH (name, reverted) {
+                _cleanup_free_ char *text = format("reverts %s", *name);
+
+                strv_append(&edited, text);
+        }
+        return edited ? strv_join(edited, "; ") : xstrdup("");
+}
+
+#define expect_refusal(installed_then, then, installed_now, now, expected, ...)                                        \
+        do {                                                                                                           \
+                _cleanup_free_ char *found =                                                                           \
+                        unapproved(installed_then, then, installed_now, now, (CnfRun){ __VA_ARGS__ });                 \
+                assert_string_equal(found, expected);                                                                  \
+        } while (false)
+
+/* A schedule is refused for these changes if they are made later, but not if they were pending. */
 static void expect(const char *before_text, const char *after_text, const char *expected) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *before = parse(before_text), *after = parse(after_text);
-        _cleanup_free_ char *record = cnf_record_settings(before, key);
         _cleanup_(cnf_changes_done) CnfChanges pending = cnf_changes_between(before, after);
-        _cleanup_(cnf_changes_done) CnfChanges since = cnf_changes_since(record, after, key);
         _cleanup_free_ char *text = describe(&pending, true), *names = describe(&pending, false);
-        _cleanup_free_ char *names_since = describe(&since, false);
 
         assert_string_equal(text, expected);
-        assert_string_equal(names_since, names);
+        expect_refusal(before_text, before_text, before_text, after_text, names);
+        expect_refusal(before_text, after_text, before_text, after_text, "");
 }
 
 static void test_form_does_not_count(void **state) {
@@ -78,8 +105,8 @@ static void test_other_changes(void **state) {
 
 static void test_secrets(void **state) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = parse(SITE);
-        _cleanup_free_ char *record = cnf_record_settings(cnf, key);
-        _cleanup_free_ char *other = cnf_record_settings(cnf, "another key of thirty-two bytes.");
+        _cleanup_free_ char *record = cnf_record_settings(cnf, cnf, key);
+        _cleanup_free_ char *other = cnf_record_settings(cnf, cnf, "another key of thirty-two bytes.");
 
         expect(SITE, SITE "DH_LDAP_PASSWORD=/x\n", "DH_LDAP_PASSWORD: [masked] > [masked]");
         expect(SITE, SITE "DH_API_TOKEN=1\n", "DH_API_TOKEN: - > [masked]");
@@ -93,15 +120,91 @@ static void test_secrets(void **state) {
 }
 
 static void test_damaged_record_approves_nothing(void **state) {
-        static const char *const records[] = { "", "[1]", "{\"\":7,\"a\":{\"ROLE_ETCD\":[]}}" };
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = parse(SITE);
+        static const char *const records[] = { "", "[1]", "{\"\":7,\"a\":{\"ROLE_ETCD\":[]},\"(installed)\":1}" };
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(SITE), *cnf = parse(SITE JAVA(21));
 
         for (size_t i = 0; i < ELEMENTSOF(records); i++) {
-                _cleanup_(cnf_changes_done) CnfChanges changes = cnf_changes_since(records[i], cnf, key);
-                _cleanup_free_ char *names = describe(&changes, false);
+                _cleanup_strv_ char **edited = NULL, **reverted = NULL;
 
-                assert_non_null(strstr(names, "DH_VERSION"));
+                cnf_find_unapproved(&(CnfRun){ cnf, installed }, records[i], key, &edited, &reverted);
+                assert_true(strv_contains(edited, "DH_JAVA"));
         }
+}
+
+static void test_only_unapproved_changes_refuse(void **state) {
+        expect_refusal(SITE, SITE, SITE JAVA(21), SITE JAVA(21), "");
+        expect_refusal(SITE JAVA(17), SITE JAVA(21), SITE JAVA(21), SITE JAVA(21), "");
+        expect_refusal(SITE JAVA(17), SITE JAVA(21), SITE JAVA(17), SITE JAVA(17), "");
+        expect_refusal(SITE JAVA(17), SITE JAVA(21), SITE JAVA(17) "DH_X=1\n", SITE JAVA(21) "DH_X=1\n", "");
+        expect_refusal(SITE JAVA(17), SITE JAVA(21), SITE JAVA(17), SITE JAVA(25), "DH_JAVA");
+
+        /* Another installer directory has deployed a setting. */
+        expect_refusal(SITE, SITE, SITE JAVA(21), SITE, "reverts DH_JAVA");
+        expect_refusal(SITE JAVA(17), SITE JAVA(21), SITE JAVA(25), SITE JAVA(21), "reverts DH_JAVA");
+
+        /* The job gives the role ETCD to a new node that was approved with another role. */
+        expect_refusal(GENERAL INFRA(1), SITE, GENERAL INFRA(1), SITE "DH_NODE_2_ROLE_ETCD=true\n", "");
+
+        expect_refusal(MERGE(1) INFRA(2), MERGE(1) INFRA(2), MERGE(1) INFRA(2), MERGE(1), "", .all_roles = true);
+        expect_refusal(MERGE(1) INFRA(2), MERGE(1) INFRA(2), MERGE(1), MERGE(1), "");
+}
+
+static void test_installed_file_is_unreadable(void **state) {
+        expect_refusal(SITE, SITE JAVA(21), NULL, SITE JAVA(21) ETCD(3), "");
+        expect_refusal(SITE, SITE, NULL, SITE JAVA(21), "DH_JAVA");
+        expect_refusal(NULL, SITE JAVA(21), SITE, SITE JAVA(21), "");
+}
+
+/* This is the record of SITE JAVA(21) in the form of release 2.0.0. */
+static void test_record_of_2_0_0(void **state) {
+        static const char record[] =
+                "{\"\":{\"DH_VERSION\":\"c2a56899f8e6dad8\",\"DH_LDAP_PASSWORD\":\"3920d54ec70f500e\",\"DH_JAVA\":"
+                "\"475cb308f1bab9d4\"},\"a\":{\"NAME\":\"aa2187723645a252\",\"ROLE_INFRA\":\"true\",\"ROLE_ETCD\":"
+                "\"true\"},\"m\":{\"NAME\":\"e5618cf024b664e2\",\"ROLE_MERGE\":\"true\"},\"(key)\":"
+                "\"fb473353064f40a6\"}";
+        static const char *const cases[][3] = {
+                { SITE JAVA(17), SITE JAVA(21) ETCD(3), NULL },
+                { SITE JAVA(25), SITE JAVA(25), NULL },
+                { SITE JAVA(21) GENERATED, SITE JAVA(21) GENERATED "DH_X=1\n", NULL },
+                { SITE JAVA(17), SITE JAVA(25), "DH_JAVA" },
+        };
+
+        assert_false(cnf_record_has_other_key(record, key));
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(cases[i][0]), *cnf = parse(cases[i][1]);
+                _cleanup_strv_ char **edited = NULL, **reverted = NULL;
+
+                cnf_find_unapproved(&(CnfRun){ cnf, installed }, record, key, &edited, &reverted);
+                assert_true(streq(edited ? *edited : NULL, cases[i][2]));
+                assert_null(reverted);
+        }
+}
+
+static void test_appended_settings(void **state) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *plain = parse(SITE GENERATED),
+                                                *longer = parse(SITE GENERATED JAVA(21) "DH_NODE_7_PASSWORD=hunter3\n");
+        _cleanup_free_ char *record = cnf_record_settings(longer, plain, key);
+        _cleanup_strv_ char **keys = NULL;
+
+        expect(SITE GENERATED, SITE GENERATED JAVA(21), "DH_JAVA: - > 21");
+        expect(SITE JAVA(17) GENERATED, SITE JAVA(17) GENERATED JAVA(21), "DH_JAVA: 17 > 21");
+        expect(SITE GENERATED, SITE GENERATED "DH_NODE_1_ROLE_MERGE=true\n", "ROLE_MERGE of node a: - > true");
+        expect(SITE GENERATED JAVA(21), SITE GENERATED JAVA(21), "");
+
+        /* The jar has run again, for one more node. */
+        expect(SITE GENERATED,
+               SITE ETCD(3) "DH_NODE_COUNT=3\nDH_NODE_3_FQDN=e\nDH_NODE_2_ROLE_QUERY=false\nDH_TIME=2\n", "");
+        expect_refusal(SITE GENERATED JAVA(21), SITE GENERATED JAVA(21), SITE GENERATED JAVA(21), SITE GENERATED, "");
+        expect_refusal(SITE GENERATED, SITE GENERATED JAVA(21), SITE GENERATED, SITE GENERATED, "");
+        expect_refusal(SITE GENERATED, SITE GENERATED, SITE GENERATED, SITE GENERATED JAVA(21), "",
+                       .regenerates = true);
+        expect_refusal(SITE GENERATED, SITE "DH_VERSION=2\n", SITE GENERATED,
+                       SITE "DH_VERSION=2\n" GENERATED "DH_NEW=1\n", "");
+
+        cnf_list_appended(longer, plain, &keys);
+        assert_int_equal(strv_length(keys), 2);
+        assert_string_equal(keys[0], "DH_JAVA");
+        assert_null(strstr(record, "hunter3"));
 }
 
 int main(void) {
@@ -111,6 +214,10 @@ int main(void) {
                 cmocka_unit_test(test_other_changes),
                 cmocka_unit_test(test_secrets),
                 cmocka_unit_test(test_damaged_record_approves_nothing),
+                cmocka_unit_test(test_only_unapproved_changes_refuse),
+                cmocka_unit_test(test_installed_file_is_unreadable),
+                cmocka_unit_test(test_record_of_2_0_0),
+                cmocka_unit_test(test_appended_settings),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,9 @@
 
 #define GENERAL ""
 #define OTHER_LINES "(lines that are not KEY=value)"
-#define KEY_DIGEST "(key)" /* in a record, beside the sections */
+#define KEY_DIGEST "(key)"      /* in a record, beside the sections */
+#define INSTALLED "(installed)" /* likewise: the settings of the installed file; absent up to release 2.0.0 */
+#define DIGITS "0123456789"
 #define DIGEST_DIGITS 16U
 #define NAMES_SHOWN 10U
 
@@ -20,6 +22,50 @@ void cnf_changes_done(CnfChanges *changes) {
         pool_free(changes->pool);
         free(changes->items);
         *changes = (CnfChanges){};
+}
+
+/* ---- appended settings ---- */
+
+static bool differ_only_in_numbers(const char *a, const char *b) {
+        for (;; a++, b++) {
+                a += strspn(a, DIGITS);
+                b += strspn(b, DIGITS);
+                if (*a != *b || !*a)
+                        return *a == *b;
+        }
+}
+
+static bool overrides_earlier_value(const ClusterCnf *cnf, const CnfEntry *entry) {
+        for (const CnfEntry *earlier = cnf->entries; earlier < entry; earlier++)
+                if (streq(earlier->key, entry->key) && !streq(earlier->value, entry->value))
+                        return true;
+        return false;
+}
+
+/* Returns whether a person has probably appended the entry to the generated part, because the generated part of
+ * `reference` has nothing like it. `reference` may be NULL. */
+static bool is_appended(const ClusterCnf *cnf, const CnfEntry *entry, const ClusterCnf *reference) {
+        bool overrides;
+
+        if (!entry->generated || !reference || !cluster_cnf_has_generated(reference))
+                return false;
+
+        /* The jar writes the default of a role only for the nodes that lack it. */
+        overrides = overrides_earlier_value(cnf, entry);
+        if (!overrides && entry->node > 0 && starts_with(entry->suffix, "ROLE_") && streq(entry->value, "false"))
+                return false;
+
+        FOREACH_ITEM (other, reference, entries)
+                if (other->generated && differ_only_in_numbers(other->key, entry->key) &&
+                    (!overrides || overrides_earlier_value(reference, other)))
+                        return false;
+        return true;
+}
+
+void cnf_list_appended(const ClusterCnf *cnf, const ClusterCnf *reference, char ***keys) {
+        FOREACH_ITEM (entry, cnf, entries)
+                if (is_appended(cnf, entry, reference))
+                        strv_append_once(keys, SHORT(entry->key));
 }
 
 /* ---- the settings of one file ---- */
@@ -36,9 +82,8 @@ static json_t *add_node_section(json_t *settings, const ClusterCnf *cnf, unsigne
 }
 
 /* The installer may give a meaning to a line such as "KEY = value" or "source FILE", so these lines count too. */
-static void add_other_lines(json_t *general, const ClusterCnf *cnf) {
+static char *join_other_lines(const ClusterCnf *cnf) {
         _cleanup_strv_ char **lines = NULL;
-        _cleanup_free_ char *joined = NULL;
         size_t next_entry = 0;
 
         for (size_t at = 0; at < cnf->generated; at += strcspn(cnf->text + at, "\n") + 1) {
@@ -50,11 +95,7 @@ static void add_other_lines(json_t *general, const ClusterCnf *cnf) {
                 else if (*line && line[bom_size(line)] != '#')
                         strv_append(&lines, line);
         }
-        if (!lines)
-                return;
-
-        joined = strv_join(lines, "\n");
-        (void) json_object_set_new(general, OTHER_LINES, json_string_nocheck(joined));
+        return lines ? strv_join(lines, "\n") : NULL;
 }
 
 static json_t *text_to_digest(const char *text, const char *key) {
@@ -68,28 +109,29 @@ static bool is_role(const char *name, const char *value) {
         return starts_with(name, "ROLE_") && (streq(value, "true") || streq(value, "false"));
 }
 
-/* With a `key`, every value except a role is replaced by its digest. Caller frees. */
-static json_t *list_settings(const ClusterCnf *cnf, const char *key) {
-        json_t *settings = json_object(), *sections[CNF_NODES_MAX + 1] = { json_object() }, *value;
-        const char *name;
+static json_t *store_value(const char *name, const char *value, const char *key) {
+        return key && !is_role(name, value) ? text_to_digest(value, key) : json_string_nocheck(value);
+}
+
+/* `reference` is as for is_appended(). With a `key`, every value except a role is replaced by its digest. Caller
+ * frees. */
+static json_t *list_settings(const ClusterCnf *cnf, const ClusterCnf *reference, const char *key) {
+        json_t *settings = json_object(), *sections[CNF_NODES_MAX + 1] = { json_object() };
+        _cleanup_free_ char *other_lines = join_other_lines(cnf);
 
         (void) json_object_set_new(settings, GENERAL, sections[0]);
-        add_other_lines(sections[0], cnf);
+        if (other_lines)
+                (void) json_object_set_new(sections[0], OTHER_LINES, store_value(OTHER_LINES, other_lines, key));
 
         FOREACH_ITEM (entry, cnf, entries) {
-                if (entry->generated)
-                        break;
+                const char *name = entry->node > 0 ? entry->suffix : entry->key;
+
+                if (entry->generated && !is_appended(cnf, entry, reference))
+                        continue;
                 if (!sections[entry->node])
                         sections[entry->node] = add_node_section(settings, cnf, entry->node);
-                (void) json_object_set_new(sections[entry->node], entry->node > 0 ? entry->suffix : entry->key,
-                                           json_string_nocheck(entry->value));
+                (void) json_object_set_new(sections[entry->node], name, store_value(name, entry->value, key));
         }
-
-        for (unsigned node = 0; key && node <= cnf->n_nodes; node++)
-                json_object_foreach (sections[node], name, value)
-                        if (!is_role(name, json_string_value(value)))
-                                (void) json_object_set_new(sections[node], name,
-                                                           text_to_digest(json_string_value(value), key));
         return settings;
 }
 
@@ -176,16 +218,19 @@ static CnfChanges compare_settings(json_t *before, json_t *after) {
 }
 
 CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after) {
-        _cleanup_json_ json_t *old = list_settings(before, NULL), *new = list_settings(after, NULL);
+        _cleanup_json_ json_t *old = list_settings(before, after, NULL), *new = list_settings(after, before, NULL);
 
         return compare_settings(old, new);
 }
 
 /* ---- the record of a schedule ---- */
 
-char *cnf_record_settings(const ClusterCnf *cnf, const char key[static CNF_RECORD_KEY_SIZE]) {
-        _cleanup_json_ json_t *settings = list_settings(cnf, key);
+char *cnf_record_settings(const ClusterCnf *cnf, const ClusterCnf *installed,
+                          const char key[static CNF_RECORD_KEY_SIZE]) {
+        _cleanup_json_ json_t *settings = list_settings(cnf, installed, key);
 
+        if (installed)
+                (void) json_object_set_new(settings, INSTALLED, list_settings(installed, NULL, key));
         (void) json_object_set_new(settings, KEY_DIGEST, text_to_digest(KEY_DIGEST, key));
         return json_dumps(settings, JSON_COMPACT);
 }
@@ -197,10 +242,51 @@ bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECO
         return recorded && !json_equal(recorded, digest);
 }
 
-CnfChanges cnf_changes_since(const char *record, const ClusterCnf *now, const char key[static CNF_RECORD_KEY_SIZE]) {
-        _cleanup_json_ json_t *old = json_loads(record, 0, NULL), *new = list_settings(now, key);
+static const CnfChange *find_change(const CnfChanges *changes, const CnfChange *like) {
+        FOREACH_ITEM (change, changes, items)
+                if (streq(change->node, like->node) && streq(change->setting, like->setting))
+                        return change;
+        return NULL;
+}
 
-        return compare_settings(old, new);
+static bool have_same_version(const json_t *a, const json_t *b) {
+        return streq(json_get_string(json_object_get(a, GENERAL), "DH_VERSION"),
+                     json_get_string(json_object_get(b, GENERAL), "DH_VERSION"));
+}
+
+void cnf_find_unapproved(const CnfRun *run, const char *record, const char key[static CNF_RECORD_KEY_SIZE],
+                         char ***ret_edited, char ***ret_reverted) {
+        _cleanup_json_ json_t *then = json_loads(record, 0, NULL), *now = list_settings(run->cnf, NULL, key);
+        _cleanup_json_ json_t *installed_then = json_incref(json_object_get(then, INSTALLED));
+        _cleanup_json_ json_t *installed = run->installed ? list_settings(run->installed, NULL, key) : NULL;
+        _cleanup_(cnf_changes_done) CnfChanges pending = {}, edits = {}, installations = {};
+
+        (void) json_object_del(then, INSTALLED);
+        if (installed && installed_then) {
+                installations = compare_settings(installed_then, installed);
+
+                /* The jar of another version may generate settings that only look appended. */
+                if (!run->regenerates && have_same_version(installed, now)) {
+                        json_decref(now);
+                        now = list_settings(run->cnf, run->installed, key);
+                }
+        }
+        edits = compare_settings(then, now);
+        pending = compare_settings(installed ?: then, now);
+
+        FOREACH_ITEM (change, &pending, items) {
+                _cleanup_free_ char *name = cnf_change_name(change);
+                const CnfChange *edit = find_change(&edits, change);
+
+                /* Without the installed file, a deleted node may be one that another job has replaced. */
+                if (cnf_change_is_routine(change, run->all_roles || !installed))
+                        continue;
+
+                if (edit && !cnf_change_is_routine(edit, run->all_roles))
+                        strv_append(ret_edited, name);
+                else if (!edit && find_change(&installations, change))
+                        strv_append(ret_reverted, name);
+        }
 }
 
 int cnf_record_key_read(char **ret, Error **reterr) {
@@ -220,17 +306,16 @@ int cnf_record_key_read(char **ret, Error **reterr) {
 
 int cnf_record_directory(const char *dir, char **ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *key = NULL;
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL, *installed = NULL;
         int r;
 
         r = cnf_record_key_read(&key, reterr);
         if (r < 0)
                 return r;
 
-        if (cluster_cnf_read(path, &cnf, NULL) < 0 && cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
-                *ret = xstrdup("{}");
-        else
-                *ret = cnf_record_settings(cnf, key);
+        (void) (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) < 0);
+        (void) (cluster_cnf_read(path, &cnf, NULL) < 0);
+        *ret = cnf || installed ? cnf_record_settings(cnf ?: installed, installed, key) : xstrdup("{}");
         return 0;
 }
 

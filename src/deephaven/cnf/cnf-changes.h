@@ -2,7 +2,7 @@
 #pragma once
 
 /* Compares the settings of two versions of cluster.cnf. Comments, order, quotes and the generated part do not count,
- * and nodes are identified by their names rather than their numbers. */
+ * except for settings that a person has appended to it. Nodes are identified by their names, not their numbers. */
 
 #include "basic/names.h"
 #include "cluster-cnf.h"
@@ -24,14 +24,36 @@ void cnf_changes_done(CnfChanges *changes);
 /* Lists the settings that differ. The values of those that look like secrets are masked. */
 CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after);
 
-/* Returns a record of the settings that reveals their names and the roles, but no other value. Caller frees. */
-char *cnf_record_settings(const ClusterCnf *cnf, const char key[static CNF_RECORD_KEY_SIZE]);
+/* Returns whether a job that adds or replaces members makes such a change itself. Every job verifies that the etcd
+ * nodes of the file are the members, so these changes need no approval. */
+static inline bool cnf_change_is_routine(const CnfChange *change, bool all_roles) {
+        return change->membership || (change->drops_etcd_node && all_roles);
+}
+
+/* Adds the keys that a person has probably appended to the generated part of `cnf`, because the generated part of
+ * `reference` has nothing like them. `reference` may be NULL. */
+void cnf_list_appended(const ClusterCnf *cnf, const ClusterCnf *reference, char ***keys);
+
+/* Returns a record of the settings of both files that reveals their names and the roles, but no other value.
+ * `installed` may be NULL. Caller frees. */
+char *cnf_record_settings(const ClusterCnf *cnf, const ClusterCnf *installed,
+                          const char key[static CNF_RECORD_KEY_SIZE]);
 
 /* Returns whether the record was made with another key, so that its digests cannot be compared. */
 bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECORD_KEY_SIZE]);
 
-/* Lists the settings that differ from such a record. Their values are digests. A damaged record counts as empty. */
-CnfChanges cnf_changes_since(const char *record, const ClusterCnf *now, const char key[static CNF_RECORD_KEY_SIZE]);
+typedef struct CnfRun {
+        const ClusterCnf *cnf;       /* in the installer directory */
+        const ClusterCnf *installed; /* NULL if it cannot be read */
+        bool all_roles;              /* the job may delete a node with all its roles */
+        bool regenerates;            /* the job replaces the generated part, or has done so */
+} CnfRun;
+
+/* Names the changes that a run would deploy, although they were not pending when the record was made. `ret_edited` gets
+ * the settings that were edited since, and `ret_reverted` those that were installed from elsewhere, and that the run
+ * would overwrite. A damaged record approves nothing. */
+void cnf_find_unapproved(const CnfRun *run, const char *record, const char key[static CNF_RECORD_KEY_SIZE],
+                         char ***ret_edited, char ***ret_reverted);
 
 /* Reads CNF_RECORD_KEY. Caller frees. */
 int cnf_record_key_read(char **ret, Error **reterr) _must_check_;

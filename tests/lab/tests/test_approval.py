@@ -69,6 +69,33 @@ class Approval(SiteCase):
         self.assertIn("Pending change in cluster.cnf: DH_UNRELATED: (not set) -> 1", journal)
         self.assertNotIn(PASSWORD, journal + json.dumps(job))
 
+    def test_routine_installer_run_and_deleted_setting(self):
+        self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
+        self.typed(f"sed -i '/^DH_NODE_COUNT=/,$d; 1i DH_JAVA_VERSION=21' {CNF}")
+        self.assertIn("has changed since the job was scheduled: DH_JAVA_VERSION", self.refusals())
+        self.said("install", AT)
+        self.assertEqual(self.refusals(), "[]")
+
+        self.typed(f"sed -i /^DH_JAVA_VERSION=/d {CNF}")
+        self.assertIn("would overwrite what has been installed since the job was scheduled", self.refusals())
+        self.prepend("DH_JAVA_VERSION=21")
+        self.said("unschedule", NEW[0])
+
+        job = self.run_at_its_time(lambda: self.typed(f"echo DH_APPENDED=1 >>{CNF}"))
+        self.assertEqual((job["state"], job.get("cnf_changes")), ("succeeded", None))
+        self.assertIn("the job deleted DH_APPENDED from", " ".join(self.judge(job).mail.split()))
+
+    def test_appended_setting_is_not_deployed(self):
+        self.typed(f"echo DH_APPENDED=1 >>{CNF}")
+        self.assertIn("which includes DH_APPENDED", self.said("plan", AT, *NEW))
+
+        self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
+        self.lab.give_etcd_role("dh2", "dh3")
+        self.assertEqual(self.refusals(), "[]")
+        self.typed(f"echo DH_APPENDED=2 >>{CNF}")
+        self.assertIn("has changed since the job was scheduled: DH_APPENDED", self.refusals())
+        self.assertIn("DH_APPENDED - 2", self.said("plan", AT, *NEW))
+
     def test_person_is_not_refused(self):
         self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
         self.prepend("DH_UNRELATED=1")
