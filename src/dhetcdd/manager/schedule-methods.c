@@ -14,6 +14,7 @@
 #include "dhetcdd/job-policy.h"
 #include "deephaven/installation-host.h"
 #include "disk/add-timer.h"
+#include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
 #include "reply.h"
 #include "scheduled-job.h"
@@ -173,15 +174,48 @@ static int on_cnf_recorded(sd_bus_message *message, const char *text, sd_bus_err
         return store_schedule(message, answer.record, error);
 }
 
-static int create_cnf_record_key(void) {
-        _cleanup_free_ char *existing = NULL;
-        char key[CNF_RECORD_KEY_SIZE];
+/* A new key would not fit the digests of the existing schedules, whereas a backup of the old one still does. */
+static int refuse_new_key(const Error *cause, sd_bus_error *error) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
 
-        if (cnf_record_key_read(&existing, NULL) >= 0)
+        add_timers_read(ADD_TIMERS_DIR, &all);
+
+        FOREACH_ITEM (entry, &all, items)
+                if (entry->schedule.options.scheduled_cnf && !schedule_is_spent(entry))
+                        return manager_fail(
+                                error, -ENOKEY,
+                                "Nothing was scheduled, because the schedule of %s needs a key that is unusable: %s",
+                                entry->schedule.nodes[0], cause,
+                                advise("Restore the key, or remove that schedule and create it again",
+                                       "dhetcd unschedule %s", entry->schedule.nodes[0]));
+        return 0;
+}
+
+static int provide_cnf_record_key(sd_bus_error *error) {
+        _cleanup_free_ char *existing = NULL;
+        _cleanup_free_ Error *why = NULL;
+        char key[CNF_RECORD_KEY_SIZE];
+        int fault, r;
+
+        fault = cnf_record_key_read(&existing, &why);
+        if (fault >= 0)
                 return 0;
+
+        r = refuse_new_key(CAUSE(why, fault), error);
+        if (r < 0)
+                return r;
+
         if (getrandom(key, sizeof(key), 0) < 0)
                 return -errno;
-        return write_file_durable(CNF_RECORD_KEY, key, sizeof(key), 0600, (uid_t) -1, (gid_t) -1);
+
+        r = write_file_durable(CNF_RECORD_KEY, key, sizeof(key), 0600, (uid_t) -1, (gid_t) -1);
+        if (r < 0)
+                return manager_fail(error, r, CNF_RECORD_KEY " cannot be written: %s", strerror(-r));
+
+        if (fault != -ENOENT)
+                log_event(EVENT_WARNING, LOG_WARNING, NULL,
+                          "Replaced the key of the schedules, which none of them used: %s", error_text(why, fault));
+        return 0;
 }
 
 int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -212,9 +246,9 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
         if (!q.options.installer_dir)
                 return store_schedule(message, /* cnf_record= */ NULL, error);
 
-        r = create_cnf_record_key();
+        r = provide_cnf_record_key(error);
         if (r < 0)
-                return manager_fail(error, r, CNF_RECORD_KEY " cannot be written: %s", strerror(-r));
+                return r;
 
         /* A worker reads cluster.cnf, because the sandbox of this daemon hides /home and /tmp. */
         return probe_begin_with(&m->probes, message, &(ProbeRequest){ .record_cnf = q.options.installer_dir },

@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import address
+from support import REFUSED, address
 from dhlab.vendor_site import CNF
 from test_schedule import clock
 from test_vendor_night import NEW, SiteCase
@@ -49,12 +49,13 @@ class Approval(SiteCase):
         self.typed(f"sed -i s/{PASSWORD}/{PASSWORD}3/ {CNF}")
         self.assertIn("has changed since the job was scheduled: DH_LDAP_PASSWORD", self.refusals())
 
-        # The next schedule replaces a damaged key. The earlier one must then not blame cluster.cnf.
+        # A key that does not fit must not be blamed on cluster.cnf. It is replaced only once no schedule needs it.
+        self.typed("head -c 32 /dev/zero >/var/lib/dhetcd/schedule.key")
+        self.assertIn("schedule.key has been replaced", self.refusals())
         self.typed("truncate -s 5 /var/lib/dhetcd/schedule.key")
         self.assertIn("schedule.key is damaged", self.refusals())
-        self.said("schedule", AT, "--no-check", "--on=2098-02-01", address(9))
-        self.assertIn("schedule.key has been replaced", self.refusals())
-        self.said("unschedule", address(9))
+        self.assertIn(f"dhetcd unschedule {NEW[0]}",
+                      self.said("schedule", AT, "--no-check", "--on=2098-02-01", address(9), expect=REFUSED))
         self.said("unschedule", NEW[0])
 
         job = self.run_at_its_time(lambda: self.prepend("DH_UNRELATED=1"))
