@@ -374,15 +374,21 @@ int schedules_print(const ScheduleList *schedules) {
                 { "ON", "on" },
                 { "UNTIL", "until" },
                 { "NODES", "nodes" },
+                { "BY", "user" },
+                { "REASON", "reason" },
         };
         _cleanup_json_ json_t *rows = record_write_array(schedule_list_type(), schedules);
 
         if (!rows)
                 return client_fail(-EILSEQ);
 
-        FOREACH_ITEM (entry, schedules, items)
+        FOREACH_ITEM (entry, schedules, items) {
+                json_t *row = json_array_get(rows, (size_t) (entry - schedules->items));
+
+                (void) json_object_update_missing(row, json_object_get(row, "requested_by"));
                 if (entry->unreadable)
                         print_clean_line(stderr, "dhetcd: A schedule will not run: %s", entry->unreadable);
+        }
         use_time_of_host();
         table_show(columns, ELEMENTSOF(columns), rows);
 

@@ -372,8 +372,16 @@ static int remove_lock(HostOperation *op) {
 
         if (r < 0)
                 return fail(&op->why, r, "%s cannot be removed: %s", HOST_LOCK_PATH, strerror(-r));
-        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Lock released%s%s", outcome ? ": " : "",
-                             outcome ?: "");
+
+        /* The outcome only concerns this host's changes. A later step, such as the last installer run, can still fail. */
+        if (streq(outcome, "succeeded"))
+                host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL,
+                                     "Lock released, and the changes on this host are kept. For the result of the job, "
+                                     "run on %s: dhetcd show %s",
+                                     op->by ?: "its host", op->job);
+        else
+                host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Lock released%s",
+                                     outcome ? " after the rollback" : "");
         return 0;
 }
 

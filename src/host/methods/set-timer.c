@@ -211,9 +211,24 @@ static int make_room(const Call *c, char *const *nodes, Error **reterr) {
         return remove_spent(c, &all, nodes, reterr);
 }
 
-static void log_removal(const char *node, const char *timer, const Requester *by) {
+/* Returns the units in whose journal the job of these nodes will appear. Caller frees. */
+static char **list_job_units(char *const *nodes) {
+        char **units = NULL;
+
+        STRV_FOREACH (node, nodes) {
+                _cleanup_free_ char *unit = format("dhetcd-add@%s.service", *node);
+
+                strv_append(&units, unit);
+        }
+        return units;
+}
+
+/* `before` has the schedules from before the removal. */
+static void log_removal(const char *node, const char *timer, const ScheduleList *before, const Requester *by) {
+        const ScheduleEntry *entry = schedule_list_find(before, node);
+        _cleanup_strv_ char **units = list_job_units(entry ? entry->schedule.nodes : (char *[]){ (char *) node, NULL });
         _cleanup_free_ char *service = add_timer_service(node), *who = by ? requester_to_string(by) : NULL;
-        EventContext context = { .node = node, .unit = timer };
+        EventContext context = { .node = node, .unit = timer, .job_units = units };
 
         if (!by || streq(by->unit, service))
                 log_event(EVENT_JOB_UNSCHEDULED, LOG_NOTICE, &context, "The job for %s is no longer scheduled: %s",
@@ -227,13 +242,16 @@ static void log_schedule(const char *node, const char *timer, const Schedule *sc
         const Requester *by = schedule->requested_by ?: &(Requester){};
         _cleanup_free_ char *subject = schedule_subject(schedule->nodes, schedule->options.old),
                             *who = requester_with_reason(by);
+        _cleanup_strv_ char **units = list_job_units(schedule->nodes);
         const char *dir = schedule->options.installer_dir;
 
-        log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE,
-                  &(EventContext){ .node = node, .unit = timer, .requester = by->user, .reason = by->reason },
-                  "The %s is scheduled for '%s'%s%s%s%s, requested by %s", subject, schedule->on,
-                  *schedule->until ? " until " : "", schedule->until, dir ? ", with the installer in " : "", dir ?: "",
-                  who);
+        log_event(
+                EVENT_JOB_SCHEDULED, LOG_NOTICE,
+                &(EventContext){
+                        .node = node, .unit = timer, .requester = by->user, .reason = by->reason, .job_units = units },
+                "The %s is scheduled for '%s'%s%s%s%s, requested by %s", subject, schedule->on,
+                *schedule->until ? " until " : "", schedule->until, dir ? ", with the installer in " : "", dir ?: "",
+                who);
 }
 
 /* The instance of an administrator's timer may be a typo, and that timer must still be removable. */
@@ -262,6 +280,9 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
                 return fail(reterr, -errno, "%s cannot be locked: %s", ADD_TIMERS_DIR, strerror(errno));
 
         if (!schedule) {
+                _cleanup_(schedule_list_done) ScheduleList all = {};
+
+                add_timers_read(ADD_TIMERS_DIR, &all);
                 if (address_check(node) >= 0) { /* Only an admin's timer can have a host name. */
                         r = remove_timer(c, node, timer, reterr);
                         if (r < 0)
@@ -272,7 +293,7 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                log_removal(node, timer, c->request.set_timer.removed_by);
+                log_removal(node, timer, &all, c->request.set_timer.removed_by);
                 return 0;
         }
 

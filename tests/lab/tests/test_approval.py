@@ -97,6 +97,18 @@ class Approval(SiteCase):
         self.assertIn("has changed since the job was scheduled: DH_APPENDED", self.refusals())
         self.assertIn("DH_APPENDED - 2", self.said("plan", AT, *NEW))
 
+    def test_scheduling_is_in_the_audit_trail(self):
+        self.said("schedule", "--no-check", "--reason=CHG-1042", "--on=2098-01-01", *NEW)
+        self.assertRegex(self.said("schedule"), r"NODES BY REASON .* root CHG-1042")
+        self.said("unschedule", NEW[0])
+        for node in NEW:
+            self.assertRegex(self.lab.journal("dh1", "-o", "cat", "-u", f"dhetcd-add@{node}"),
+                             r"is scheduled for .*CHG-1042.*\n.*no longer scheduled, as requested by root")
+
+        job = self.grow()["job"]
+        self.assertIn(f"For the result of the job, run on {address(1)}: dhetcd show {job}",
+                      self.lab.journal("dh2", "-o", "cat", f"DHETCD_JOB={job}"))
+
     def test_person_is_not_refused(self):
         self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
         self.prepend("DH_UNRELATED=1")

@@ -276,8 +276,8 @@ class See(LabCase):
         self.assert_table(["ID", "NAME", "ROLE", "DB SIZE", "INDEX", "LAG", "HEALTH"], ["ADDRESS", "VERSION", "IN USE"], "cluster")
         for options in ([], ["--restart=always"]):
             self.assert_table(["#", "STEP", "TIME", "OUTAGE", "RESTARTS", "DESCRIPTION"], ["HOSTS"], *options, "plan", address(3))
-        self.assert_table(["NEXT", "ON", "UNTIL", "NODES"], [], "schedule")
-        self.assert_table(["NEXT", "ON", "UNTIL", "NODES"], [], "list")
+        self.assert_table(["NEXT", "ON", "UNTIL", "NODES", "BY", "REASON"], [], "schedule")
+        self.assert_table(["NEXT", "ON", "UNTIL", "NODES", "BY", "REASON"], [], "list")
         self.look("unschedule", address(3))
 
     # -- JSON -------------------------------------------------------------------------------
