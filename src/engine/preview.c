@@ -7,6 +7,7 @@
 #include <sys/timerfd.h>
 #include <time.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/node-name.h"
 #include "basic/time-of-day.h"
@@ -14,11 +15,14 @@
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "guidance/job-command.h"
 #include "resolve.h"
 #include "systemd/admin-timers.h"
+#include "systemd/host-state.h"
 
 /* An examination listens on the new nodes' ports, so it must have ended when the job's own begins. */
 #define QUIET_USEC (3 * 60 * USEC_PER_SEC)
+#define AFTER_JOB_USEC (60 * USEC_PER_SEC) /* how long the examinations may delay the end of a job */
 
 int preview_job(Work *w, Error **reterr) {
         assert(!w->transaction);
@@ -235,4 +239,42 @@ int preview_schedules(Work *w, uint64_t deadline, View *v) {
                         return r;
         }
         return 0;
+}
+
+/* Returns NULL for the timer of an administrator, which stores nothing that could be renewed. Caller frees. */
+static char *command_to_reschedule(const ScheduleEntry *entry) {
+        _cleanup_free_ char *command = NULL;
+        JobCommand c;
+
+        if (!entry)
+                return NULL;
+
+        c = (JobCommand){ "schedule", entry->schedule.options, entry->schedule.nodes };
+        c.options.until = *entry->schedule.until ? entry->schedule.until : NULL;
+        c.extra = c.options.retry ? "retry" : NULL;
+        command = job_command_scheduled(&c, entry->schedule.on);
+        return format("dhetcd unschedule %s && %s", shell_word(c.nodes[0], "NODE"), command);
+}
+
+void preview_add_tasks(Work *w, Tasks *tasks) {
+        _cleanup_(schedule_list_done) ScheduleList stored = {};
+        _cleanup_(view_done) View v = {};
+
+        if (w->request->kind->routine || w->request->kind->is_backup || w->request->kind->rehearses || host_goes_down())
+                return;
+
+        (void) (preview_schedules(w, now_boot() + AFTER_JOB_USEC, &v) < 0);
+        add_timers_read(ADD_TIMERS_DIR, &stored);
+
+        FOREACH_ITEM (s, &v, schedules) {
+                /* The summary already has the result of the job's own schedule. */
+                if (!s->refusal || (w->request->options.scheduled_for && strv_contains(w->request->named, s->node)))
+                        continue;
+
+                tasks_add(
+                        tasks, "reschedule",
+                        format("The schedule for %s would now be refused: %s. Fix that, or else schedule the job again",
+                               s->description, error_first_cause(s->refusal, -EINVAL)),
+                        command_to_reschedule(schedule_list_find(&stored, s->node)));
+        }
 }

@@ -3,6 +3,7 @@
 
 /* Examinations of jobs that have not begun. */
 
+#include "guidance/tasks.h"
 #include "inspect/view.h"
 #include "work.h"
 
@@ -12,3 +13,6 @@ int preview_job(Work *w, Error **reterr) _must_check_;
 /* Does that for each pending schedule of this host, and adds those that do not pass to the doctor's view. It ends by
  * the deadline (CLOCK_BOOTTIME). */
 int preview_schedules(Work *w, uint64_t deadline, View *v) _must_check_;
+
+/* At the end of a job, adds a task for each schedule of this host that would now be refused. */
+void preview_add_tasks(Work *w, Tasks *tasks);

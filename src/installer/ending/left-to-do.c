@@ -9,6 +9,7 @@
 #include "engine/cluster/rolling-restart.h"
 #include "engine/notes.h"
 #include "engine/outline.h"
+#include "engine/preview.h"
 #include "installer/processes/restarts.h"
 #include "engine/ending/former-access.h"
 #include "engine/ending/former-timers.h"
@@ -53,6 +54,8 @@ static void list_further_tasks(Work *w, char *const *members, bool complete, Tas
                 former_timers_add_task(w, tasks);
                 former_access_end(w, members, tasks);
         }
+
+        preview_add_tasks(w, tasks);
 }
 
 static JobState job_state_of(TxnState state) {

@@ -96,6 +96,23 @@ class ScheduledReplacement(LabCase):
         self.assertEqual(set(self.voters()), {address(1), address(2), NEW})
         self.wait("the schedule is removed", lambda: not self.scheduled(), 30)
 
+    def test_restore_says_that_it_voids_the_schedule(self):
+        self.said("backup")
+        backup = self.newest_job()["job"]
+        self.said("schedule", "replace", "--yes", "--reason=CHG 7", "--on", NEVER, "--until=05:00", OLD, NEW)
+        self.assertNotIn("schedule", self.said("defrag"))
+
+        self.assertIn("would now be refused", self.said("restore", "--yes", backup))
+        steps = json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)["next_steps"]
+        before, = self.scheduled()
+        command, = [step["command"] for step in steps if step["id"] == "reschedule"]
+        self.lab.exec("dh1", ["sh", "-ec", f"{command} --yes"], timeout=300)
+
+        after, = self.scheduled()
+        for field in "nodes", "on", "until", "requested_by":
+            self.assertEqual(after[field], before[field])
+        self.assertNotIn("schedule-refused", self.dhetcd("doctor").stdout)
+
     def test_with_the_installer(self):
         self.lab.write("dh1", CNF, provision.cluster_cnf(self.lab.hosts[:3]))
         self.said("schedule", "replace", "--yes", "--on", clock(30), AT, OLD, NEW)
