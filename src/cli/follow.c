@@ -152,7 +152,15 @@ static bool is_remark_on_installer(const Follow *f, const JournalLine *l) {
                streq(l->message_id, event_message_id(EVENT_STEP_PROGRESS));
 }
 
-/* Hides systemd's routine lines about units, and the lines whose content the live view already shows. */
+/* These are for the audit trail. A line without an ID is from another program, such as systemd or sudo. */
+static bool is_detail(const JournalLine *l) {
+        static const EventKind details[] = { EVENT_FILE_CHANGED, EVENT_FILE_DIFF,    EVENT_SNAPSHOT_TAKEN,
+                                             EVENT_HOST_CHANGED, EVENT_UNIT_CHANGED, EVENT_SCRIPT_OUTPUT };
+
+        return l->of_systemd || !l->message_id || is_id(l, details, ELEMENTSOF(details));
+}
+
+/* Hides routine details, and the lines whose content the live view already shows. */
 static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         if (!shows_lines())
                 return false;
@@ -164,7 +172,7 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         if (f->live)
                 return (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
                        streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT));
-        return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
+        return l->priority <= (is_detail(l) ? LOG_WARNING : LOG_INFO);
 }
 
 static void print_account(const char *text) {

@@ -75,6 +75,26 @@ class Failures(PlainCase):
         self.assertRegex(self.said("--help"), r"Add nodes.*(\n +.*)*grow")
 
 
+class ShortOutput(PlainCase):
+    seconds = 30
+    lab_options = {"hosts": 3, "members": 1, "keys": 20}
+
+    def test_plan_and_progress(self):
+        plan = self.dhetcd("plan", address(2), address(3)).stdout
+        beside_table = [line for line in plan.splitlines() if not re.match(r" ?(#|\d+)  ", line)]
+        self.assertLessEqual(sum(len(line) // 80 + 1 for line in beside_table), 24, plan)
+        self.assertIn("is the point of no return", plan)
+
+        progress = self.said("add", address(2), address(3))
+        job = self.newest_job()["job"]
+        journal = self.lab.journal("dh1", f"DHETCD_JOB={job}")
+        self.assertIn("promote-2: Promoting", progress)
+        for detail in ("Changed /etc/", "Diff of ", "Snapshot taken", "Unpacked ", "Lock released"):
+            self.assertIn(detail, journal)
+            self.assertNotIn(detail, progress)
+        self.assertIn("+initial-cluster:", self.said("show", job))
+
+
 class Grown(PlainCase):
     seconds = 90
     lab_options = {"hosts": 3, "members": 2, "keys": 20, "switches": {"ca": "same", "monit": "unit"}}
