@@ -306,9 +306,9 @@ void check_timer_settings(Examiner *e, const ViewHost *h) {
 void check_schedule_refused(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (s, e->view, schedules)
                 if (h->this_host && s->refusal)
-                        finding_command(finding_add(e, h->address, s->node, "%s would be refused now: %s",
-                                                    s->description, s->refusal),
-                                        NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
+                        finding_check_command(finding_add(e, h->address, s->node, "%s would be refused now: %s",
+                                                          s->description, s->refusal),
+                                              "dhetcd doctor", "checks again");
 }
 
 void check_schedule_unknown(Examiner *e, const ViewHost *h) {
