@@ -230,8 +230,8 @@ and *partial*?. *recover --all* prints an array of jobs, *cancel* the ID as *job
 *id*, *severity*, *host*, *subject*?, *cause*, *evidence*, *fixable*
 	See *dhetcd-doctor*(1). *subject* distinguishes findings with the same ID on one host.
 
-*command*, *where*, *next*[], *next_steps*[]?, *give_up_steps*[]?
-	The fix, which may end with a shell comment, and its host. It joins the first steps that need no decision.
+*command*, *where*, *only_checks*?, *next*[], *next_steps*[]?, *give_up_steps*[]?
+	The fix, which may end with a shell comment, its host, and whether it only checks again. It joins the first steps that need no decision.
 
 # HISTORY ENTRIES
 
