@@ -105,11 +105,11 @@ typedef struct HostFacts {
         Pool *pool;
 
         const char *version, *hostname, *boot_id;
-        const char *system; /* see system_versions(); NULL from dhetcd 1.8 */
+        const char *system; /* see system_versions() */
         int64_t time_usec;  /* its clock; CLOCK_REALTIME */
         char *const *addresses;
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
-        char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */
+        char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT" */
         char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
         int64_t run_free_bytes; /* of /run/systemd; -1 if it is unknown */
@@ -141,7 +141,7 @@ typedef struct HostFacts {
         const Error *problems;              /* the causes and hints of those texts in this record that give advice */
         size_t n_problems;
         bool scripts_need_permission;  /* the scripts run only because of WritableByOthers=yes */
-        bool scripts_lack_permission;  /* that setting is off; releases up to 1.8.0 report neither fact */
+        bool scripts_lack_permission;  /* that setting is off */
         bool scripts_write_elsewhere;  /* WritePaths= is set */
         const char *deephaven_version; /* the name of the folder to which /usr/illumon/latest leads */
         const char *cluster_id;        /* to which the link "latest" leads */
@@ -162,11 +162,11 @@ typedef struct HostFacts {
         } config;
         /* What hosts may have in common beside the shared settings: { KEY: s } for the directories and URLs of
          * config.yaml, with "${address}" for the member's own, and { PATH: "" } for drop-ins of the unit, client
-         * folders and their files, and the files beside config.yaml. NULL from dhetcd 1.1. */
+         * folders and their files, and the files beside config.yaml. */
         const json_t *outline;
 
         const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
-        const TlsFacts *tls;     /* NULL without config.yaml, and from dhetcd 1.0 */
+        const TlsFacts *tls;     /* NULL without config.yaml */
         const CertificateFacts *certificates;
         size_t n_certificates;
         CertificateFacts *client_certificates; /* of Examine alone: those that the client folders depend on */
@@ -179,7 +179,7 @@ typedef struct HostFacts {
                 const char *link;    /* a symbolic link in it, by its path below it; NULL: there is none */
                 const char *denied;  /* likewise, an entry that etcd needs and unit.user cannot use */
                 int64_t used_bytes, free_bytes;
-                bool has_raft_snapshot; /* always false if the host has release 1.10.0 or earlier */
+                bool has_raft_snapshot;
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */
@@ -193,7 +193,7 @@ typedef struct HostFacts {
                 const char *program;              /* that it starts */
                 const char *etcd;                 /* see host_facts_etcd() */
                 bool etcd_guessed;                /* ExecStart= does not name that binary */
-                const char *user;                 /* the name of its User=; NULL: unknown, as from dhetcd 1.2 */
+                const char *user;                 /* the name of its User=; NULL: unknown */
                 char *const *groups;              /* its Group= and SupplementaryGroups= */
                 bool user_changed;                /* it was started as another user, and still runs */
                 bool job;                         /* one is queued, or under way */
@@ -218,7 +218,7 @@ typedef struct HostFacts {
                 bool no_recovery;             /* dhetcd-recover.service is disabled or masked */
                 const char *mounts_error;     /* why the mounts of the next boot are unknown */
         } next_boot;
-        CoverFacts *covers; /* empty if the host has release 1.10.0 or earlier */
+        CoverFacts *covers;
         size_t n_covers;
         const char *firewall; /* FIREWALL_FIREWALLD or FIREWALL_UFW, if that one is active; else NULL */
 
@@ -233,7 +233,7 @@ typedef struct HostFacts {
                 bool nightly; /* dhetcd-backup.timer is enabled */
         } backup;
         char *const *ignored_settings; /* "PATH…: CAUSE" for config.yaml, dhetcd.conf and notify.conf */
-        const NightFacts *nights;      /* NULL from dhetcd 1.1 */
+        const NightFacts *nights;      /* NULL without Examine */
         int64_t etcd_uid;              /* of unit.user */
         OwnerFacts *data_owners;       /* one entry of each owner */
         size_t n_data_owners;
@@ -259,10 +259,9 @@ bool host_facts_data_is_known(const HostFacts *f);
 /* Replaces `to` with a copy. */
 int host_facts_copy(const HostFacts *from, HostFacts *to) _must_check_;
 
-/* Returns the path of the etcd binary, or NULL without a unit. dhetcd 1.6 reports only the unit's program, which may be
- * a wrapper. */
+/* Returns the path of the etcd binary, or NULL without a unit. The unit's program may be a wrapper. */
 static inline const char *host_facts_etcd(const HostFacts *f) {
-        return f->unit.etcd ?: f->unit.program;
+        return f->unit.etcd;
 }
 
 bool host_facts_listens(const HostFacts *f, uint16_t port);

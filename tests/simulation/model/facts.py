@@ -34,7 +34,8 @@ def files_for(host: Host, request: Json) -> Files:
 def describe_unit(host: Host) -> Json:
     unit = {"load_state": "not-found", "active_state": "inactive", "sub_state": "dead", "unit_file_state": ""}
     if host.files.enabled:
-        unit |= {"load_state": "loaded", "unit_file_state": "enabled", "program": "/usr/bin/etcd", "user": "etcd"}
+        unit |= {"load_state": "loaded", "unit_file_state": "enabled", "program": "/usr/bin/etcd",
+                 "etcd": "/usr/bin/etcd", "user": "etcd"}
     if process := host.etcd.processes.get(host.number):
         unit |= {"active_state": "active", "sub_state": "running", "invocation_id": f"{process.started:032x}",
                  "started_usec": process.started, "ready_usec": process.started}
