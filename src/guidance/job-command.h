@@ -24,7 +24,7 @@ char *same_time_next_week(const JobOptions *options);
  * frees. */
 char *job_command(const JobCommand *command);
 
-/* Returns the command that schedules this addition or replacement. `on` is NULL if the time is unknown. Caller frees. */
+/* Returns the command that schedules this addition or replacement. `on` may be NULL if unknown. Caller frees. */
 char *job_command_scheduled(const JobCommand *command, const char *on);
 
 /* As advise_on(), with job_command(). After a scheduled job, no hint runs the installer at once: the command schedules
