@@ -6,7 +6,6 @@
 
 #include "basic/fs.h"
 #include "basic/string-util.h"
-#include "systemd/unit-io.h"
 #include "systemd/transient-unit.h"
 
 #define ANSWER_GRACE (10 * USEC_PER_SEC)
@@ -35,10 +34,8 @@ static void list_binds(const Command *c, char ***ret) {
 }
 
 static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
-        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
-        _cleanup_free_ char *unit = NULL;
+        _cleanup_free_ char *unit = NULL, *output = NULL;
         _cleanup_strv_ char **binds = NULL;
-        ssize_t n;
         int r;
 
         assert(c);
@@ -46,27 +43,13 @@ static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t siz
         assert(size > 0);
 
         unit = command_unit_name(c);
-
-        if (c->input) {
-                r = unit_io_open_input(unit, c->input, &input, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        r = unit_io_open_output(unit, &output, reterr);
-        if (r < 0)
-                return r;
-
         list_binds(c, &binds);
 
         const TransientUnit u = {
                 .name = unit,
                 .description = c->description,
-                .type = "oneshot",
                 .argv = c->argv,
                 .start_timeout = c->timeout,
-                .input = input.path,
-                .output = output.path,
                 .hidden = c->hidden,
                 .read_only_binds = c->read_only_binds ?: binds,
                 .emptied = c->emptied,
@@ -74,16 +57,11 @@ static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t siz
                 .binds_to = c->binds_to,
                 .private_network = !c->network,
         };
-        r = transient_unit_run(bus, &u, c->timeout + ANSWER_GRACE, NULL, reterr);
-        unit_release(bus, unit);
+        r = transient_unit_capture(bus, u, c->input, c->timeout + ANSWER_GRACE, size - 1, &output, reterr);
         if (r < 0)
                 return r;
 
-        n = pread(output.fd, ret, size - 1, 0);
-        if (n < 0)
-                return -errno;
-
-        ret[n] = '\0';
+        (void) snprintf(ret, size, "%s", output);
         return 0;
 }
 

@@ -12,7 +12,6 @@
 #include "basic/string-util.h"
 #include "deephaven/installer-answer.h"
 #include "systemd/transient-unit.h"
-#include "systemd/unit-io.h"
 #include "systemd/unit-run.h"
 
 #define LOOK_TIMEOUT (60 * USEC_PER_SEC)
@@ -66,15 +65,10 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         static unsigned count;
         _cleanup_free_ char *unit = format("dhetcd-installer-folder-%d-%u.service", (int) getpid(), ++count);
         _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
-        _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
-        size_t size;
+        _cleanup_free_ char *text = NULL;
         int r;
 
         r = bus_open_with_event(&bus, reterr);
-        if (r < 0)
-                return r;
-
-        r = unit_io_open_output(unit, &output, reterr);
         if (r < 0)
                 return r;
 
@@ -82,20 +76,18 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         const TransientUnit u = {
                 .name = unit,
                 .description = "Checking the Deephaven installer directory",
-                .type = "oneshot",
                 .argv = (const char *const[]){ worker, "folder", dir, need_jar ? "jar" : "-", NULL },
                 .start_timeout = LOOK_TIMEOUT,
                 .user = user,
-                .output = output.path,
                 .writes_anywhere = true,
         };
-        r = transient_unit_run(bus, &u, 2 * LOOK_TIMEOUT, NULL, reterr);
+        r = transient_unit_capture(bus, u, NULL, 2 * LOOK_TIMEOUT, ANSWER_SIZE_MAX + 1, &text, reterr);
         if (r < 0)
                 return r;
+        if (strlen(text) > ANSWER_SIZE_MAX)
+                return fail_to_read(reterr, -EFBIG, "the result of its check", ANSWER_SIZE_MAX);
 
-        r = read_open_file(output.fd, ANSWER_SIZE_MAX, ret, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, output.path, ANSWER_SIZE_MAX);
+        *ret = TAKE_PTR(text);
         return 0;
 }
 

@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The two files that the worker exchanges with dhetcd-proof-ID.service, which restores a backup into a throwaway
- * etcd. */
+/* The input and the output of dhetcd-proof-ID.service, which restores a backup into a throwaway etcd. */
 
 #include "basic/record.h"
-
-#define PROOF_REQUEST "proof.request"
-#define PROOF_RESULT "proof.result"
 
 /* The content of a client folder's files user and password. */
 typedef struct ClientLogin {

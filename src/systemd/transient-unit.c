@@ -9,6 +9,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "unit-io.h"
 
 /* A message under construction. Only the first error counts, and it is checked at the end. */
 typedef struct Properties {
@@ -288,6 +289,34 @@ int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, ch
         if (r < 0)
                 return fail_with(reterr, r, why);
         return 0;
+}
+
+int transient_unit_capture(sd_bus *bus, TransientUnit u, const char *input, uint64_t timeout, size_t max, char **ret,
+                           Error **reterr) {
+        _cleanup_(unit_io_done) UnitIo in = UNIT_IO_NONE, out = UNIT_IO_NONE;
+        _cleanup_free_ char *text = xcalloc(1, max + 1);
+        int r;
+
+        if (input) {
+                r = unit_io_open_input(u.name, input, &in, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = unit_io_open_output(u.name, &out, reterr);
+        if (r < 0)
+                return r;
+
+        u.type = "oneshot";
+        u.input = in.path;
+        u.output = out.path;
+        r = transient_unit_run(bus, &u, timeout, NULL, reterr);
+        unit_release(bus, u.name);
+
+        if (pread(out.fd, text, max, 0) < 0)
+                return fail(reterr, -errno, "%s cannot be read: %s", out.path, strerror(errno));
+        *ret = TAKE_PTR(text);
+        return r;
 }
 
 int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,

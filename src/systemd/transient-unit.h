@@ -55,6 +55,11 @@ int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, 
 int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result,
                        Error **reterr) _must_check_;
 
+/* Runs a "oneshot" with `input`, which may be NULL, as its standard input. *ret is the first `max` bytes of its output,
+ * even if the unit has failed, and stays as it is if nothing could be read. Caller frees. */
+int transient_unit_capture(sd_bus *bus, TransientUnit u, const char *input, uint64_t timeout, size_t max, char **ret,
+                           Error **reterr) _must_check_;
+
 /* Returns the call of StartTransientUnit, for an event loop that sends it asynchronously. */
 int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message **ret) _must_check_;
 

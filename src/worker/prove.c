@@ -22,6 +22,7 @@
 #include "etcd/etcd-client.h"
 #include "etcd/etcd-log.h"
 #include "etcd/etcd-mend.h"
+#include "protocol/method-files.h"
 #include "protocol/proof.h"
 
 #define PEER_URL "http://127.0.0.1:2380"
@@ -402,19 +403,21 @@ static int prove(Proof *p, ProofResult *result, Error **reterr) {
         return 0;
 }
 
-int prove_run(const char *dir, int cancel_fd, Error **reterr) {
-        _cleanup_free_ char *request = format("%s/" PROOF_REQUEST, dir), *path = format("%s/" PROOF_RESULT, dir);
+int prove_run(int cancel_fd, Error **reterr) {
+        _cleanup_json_ json_t *input = json_loadf(stdin, 0, NULL), *output = NULL;
         _cleanup_free_ Error *why = NULL;
         _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF };
         _cleanup_(proof_result_done) ProofResult result = {};
         int r;
 
-        r = proof_request_load(request, &p.request, reterr);
+        r = proof_request_read(input, &p.request, reterr);
         if (r < 0)
                 return r;
 
         result.error = prove(&p, &result, &why);
         if (result.error < 0)
                 result.why = error_text(why, result.error);
-        return proof_result_save(path, &result, reterr);
+
+        output = proof_result_write(&result);
+        return method_write_fd(STDOUT_FILENO, output, reterr);
 }

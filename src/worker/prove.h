@@ -3,6 +3,6 @@
 
 #include "basic/error.h"
 
-/* The main process of dhetcd-proof-ID.service; protocol/proof.h has its request and its result, both files in
- * `dir`. Fails only if the result cannot be written. */
-int prove_run(const char *dir, int cancel_fd, Error **reterr) _must_check_;
+/* The main process of dhetcd-proof-ID.service. It reads a ProofRequest from standard input, and prints a ProofResult.
+ * Fails only if one of these two cannot be done. */
+int prove_run(int cancel_fd, Error **reterr) _must_check_;

@@ -21,6 +21,7 @@
 #define FOLDERS_MAX 256U
 #define LOGINS_MAX (2 * FOLDERS_MAX)
 #define SECRET_SIZE_MAX 4096U
+#define RESULT_SIZE_MAX (1024U * 1024U)
 #define ROOT_FOLDER "root"
 #define UNIT_GRACE (30 * USEC_PER_SEC)
 
@@ -254,11 +255,12 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
+static int run_proof_unit(Work *w, const ProofRequest *request, char **ret, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
         _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
-        _cleanup_free_ char *own_unit = NULL;
+        _cleanup_json_ json_t *json = proof_request_write(request);
+        _cleanup_free_ char *own_unit = NULL, *input = json_dumps(json, JSON_COMPACT);
         int r;
 
         r = bus_open_with_event(&bus, reterr);
@@ -270,29 +272,23 @@ static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
         const TransientUnit u = {
                 .name = unit,
                 .description = "Verifying a backup in a throwaway etcd",
-                .type = "oneshot",
-                .argv = (const char *const[]){ program, "prove", w->dir, NULL },
+                .argv = (const char *const[]){ program, "prove", NULL },
                 .start_timeout = w->config->sync_timeout_usec,
                 .binds_to = own_unit,
-                .writable = (char *[]){ w->dir, (char *) scratch, NULL },
+                .writable = (char *[]){ w->dir, (char *) request->scratch, NULL },
         };
-        return transient_unit_run(bus, &u, u.start_timeout + UNIT_GRACE, NULL, reterr);
+        return transient_unit_capture(bus, u, input, u.start_timeout + UNIT_GRACE, RESULT_SIZE_MAX, ret, reterr);
 }
 
 static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, Error **reterr) {
-        _cleanup_free_ char *request_path = format("%s/" PROOF_REQUEST, w->dir),
-                            *result_path = format("%s/" PROOF_RESULT, w->dir);
+        _cleanup_free_ char *output = NULL;
+        _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ Error *why = NULL;
         int r, ran;
 
-        r = proof_request_save(request_path, request, reterr);
-        if (r < 0)
-                return r;
-
-        ran = run_proof_unit(w, request->scratch, &why);
-        r = proof_result_load(result_path, ret, NULL);
-        (void) unlink(request_path);
-        (void) unlink(result_path);
+        ran = run_proof_unit(w, request, &output, &why);
+        json = json_loads(output ?: "", 0, NULL);
+        r = proof_result_read(json, ret, NULL);
 
         if (work_sleep(w, 0) == -ECANCELED)
                 return -ECANCELED;

@@ -17,11 +17,11 @@
 #include "host/method.h"
 #include "protocol/method-files.h"
 #include "systemd/transient-unit.h"
-#include "systemd/unit-io.h"
 
 #define MIB ((uint64_t) 1 << 20)
 #define WAL_RESERVE (7 * 64 * MIB) /* all the WAL files that etcd keeps */
 #define MARGIN (64 * MIB)
+#define RESULT_SIZE_MAX MIB
 
 static bool is_on_device(const char *path, dev_t device) {
         struct stat st;
@@ -261,8 +261,7 @@ static int prune_backups(const Call *c, const Config *config, Error **reterr) {
 static int run_with_directory(const Call *c, const char *directory, json_t **ret, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         _cleanup_free_ char *unit = format("dhetcd-host-%s-backups-%d.service", c->job, (int) getpid()),
-                            *optional = format("-%s", directory), *request = NULL;
-        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
+                            *optional = format("-%s", directory), *request = NULL, *output = NULL;
         _cleanup_json_ json_t *result = NULL;
         int r;
 
@@ -272,34 +271,20 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
 
         request = json_dumps(c->json, JSON_COMPACT);
 
-        r = unit_io_open_input(unit, request, &input, reterr);
-        if (r < 0)
-                return r;
-
-        r = unit_io_open_output(unit, &output, reterr);
-        if (r < 0)
-                return r;
-
         const TransientUnit u = {
                 .name = unit,
                 .description = "Keeping, checking or deleting backups",
-                .type = "oneshot",
                 .argv = (const char *const[]){ program, c->method, NULL },
                 .start_timeout = call_timeout(c),
-                .input = input.path,
-                .output = output.path,
                 .binds_to = "dhetcdd.service",
                 .writable = (char *[]){ (char *) DHETCD_STATE_DIR, optional, NULL },
         };
 
-        r = transient_unit_run(c->bus, &u, call_timeout(c), NULL, reterr);
+        r = transient_unit_capture(c->bus, u, request, call_timeout(c), RESULT_SIZE_MAX, &output, reterr);
         if (r < 0)
                 return r;
 
-        r = method_read_fd(output.fd, &result, reterr);
-        if (r < 0)
-                return r;
-
+        result = json_loads(output, JSON_REJECT_DUPLICATES, NULL);
         return method_answer(result, ret, reterr);
 }
 
