@@ -10,7 +10,7 @@ etcd_pb_lib = static_library('etcd-pb', etcd_pb,
 
 etcd_lib = static_library('etcd',
   'etcd-auth.c', 'etcd-client.c', 'etcd-endpoint.c', 'etcd-maintenance.c', 'etcd-members.c', 'etcd-peer.c',
-  'etcd-log.c', 'etcd-mend.c', 'etcd-role.c',
+  'etcd-log.c', 'etcd-mend.c', 'etcd-role.c', 'throwaway-etcd.c',
   'etcd-snapshot.c', 'grpc.c', 'grpc-error.c', 'grpc-frame.c', 'grpc-transport.c', 'snapshot-sink.c', etcd_pb[1],
   include_directories : src_inc,
   link_with : etcd_pb_lib,

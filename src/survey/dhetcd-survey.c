@@ -267,7 +267,7 @@ static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
 }
 
 static int run_trial(const TrialInput *input, TrialAnswer *answer, Error **reterr) {
-        _cleanup_(trial_etcd_done) TrialEtcd etcd = { .log = -EBADF };
+        _cleanup_(throwaway_done) Throwaway etcd = THROWAWAY_NONE;
         _cleanup_free_ Error *why = NULL;
         int r;
 
@@ -290,7 +290,8 @@ static int run_trial(const TrialInput *input, TrialAnswer *answer, Error **reter
                         return r;
         }
 
-        return trial_etcd_explain(&etcd, answer);
+        trial_etcd_explain(&etcd, answer);
+        return 0;
 }
 
 static int answer_trial(FILE *in, FILE *out, Error **reterr) {

@@ -14,37 +14,22 @@
 
 #define PROBE_KEY "dhetcd/probe/trial"
 
-static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, Error **reterr) {
-        _cleanup_(etcd_status_done) EtcdStatus status = {};
-        EtcdAlarms alarms;
-        EtcdHash hash;
-        int r;
-
-        r = etcd_status(c, input->client_url, ETCD_TIMEOUT, &status, reterr);
-        if (r < 0)
-                return r;
-
-        r = etcd_alarms(c, input->client_url, input->timeout, &alarms, reterr);
-        if (r < 0)
-                return r;
-
-        answer->revision = status.revision;
-        answer->alarms = etcd_alarms_to_string(&alarms, &answer->pool);
-        if (input->request.staged_by) /* the proof of the backup has read every key */
-                return 0;
-        return etcd_hash_kv(c, input->client_url, 0, input->timeout, &hash, reterr);
-}
-
 static int send_requests(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, Error **reterr) {
+        bool every_key = !input->request.staged_by; /* The verification of a backup has read all staged keys. */
+        EtcdAlarms alarms;
         int r;
 
         r = etcd_login(c, input->client_url, input->timeout, reterr);
         if (r < 0)
                 return r;
 
-        r = read_all_data(c, input, answer, reterr);
-        if (r < 0 || !input->request.writes)
+        r = throwaway_read_data(c, input->client_url, every_key, input->timeout, &answer->revision, &alarms, reterr);
+        if (r < 0)
                 return r;
+
+        answer->alarms = etcd_alarms_to_string(&alarms, &answer->pool);
+        if (!input->request.writes)
+                return 0;
 
         r = etcd_make_writable(c, input->client_url, input->request.shrinks, input->timeout, reterr);
         if (r < 0)

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <signal.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -22,19 +21,18 @@
 #include "etcd/etcd-client.h"
 #include "etcd/etcd-log.h"
 #include "etcd/etcd-mend.h"
+#include "etcd/throwaway-etcd.h"
 #include "protocol/method-files.h"
 #include "protocol/proof.h"
 
 #define PEER_URL "http://127.0.0.1:2380"
 #define CLIENT_URL "https://127.0.0.1:2379"
 #define CERTIFICATE "data/fixtures/client/cert.pem" /* etcd creates it for --auto-tls */
-#define OUTPUT "output"
 #define PROOF_JOURNAL "journalctl -e -u 'dhetcd-proof-*'"
 #define MIB ((uint64_t) 1 << 20)
 #define ROOM_MARGIN (256 * MIB) /* two WAL files of the throwaway etcd, and two of a member on the same file system */
 #define PAUSE_MSEC 50
-#define CRASH_PAUSES 20U /* how many pauses a crashed etcd gets to write its stack trace */
-#define OUTPUT_SIZE_MAX (1024U * 1024U)
+#define CRASH_TIMEOUT USEC_PER_SEC /* for a crashed etcd to write its stack trace */
 #define JOURNAL_LINES 40U
 #define LOGIN_TIMEOUT (10 * USEC_PER_SEC)
 #define READ_TIMEOUT (600 * USEC_PER_SEC)
@@ -44,14 +42,11 @@ typedef struct Proof {
         int cancel_fd;
         int lock;      /* locks the parent of the scratch folder */
         char *scratch; /* the working directory; NULL until this process owns it */
-        pid_t child;
+        Throwaway child;
 } Proof;
 
 static void proof_done(Proof *p) {
-        if (p->child > 0) {
-                (void) kill(p->child, SIGKILL);
-                (void) waitpid(p->child, NULL, 0);
-        }
+        throwaway_done(&p->child);
         if (p->scratch)
                 (void) (remove_tree(p->scratch) < 0);
         free(p->scratch);
@@ -60,10 +55,8 @@ static void proof_done(Proof *p) {
 }
 
 /* systemd ends the unit at its deadline, which cancels every wait here. */
-static int pause_briefly(const Proof *p, Error **reterr) {
-        if (poll(&(struct pollfd){ .fd = p->cancel_fd, .events = POLLIN }, 1, PAUSE_MSEC) > 0)
-                return fail(reterr, -ECANCELED, "the verification was stopped, or timed out");
-        return 0;
+static int fail_stopped(Error **reterr) {
+        return fail(reterr, -ECANCELED, "the verification was stopped, or timed out");
 }
 
 /* One proof runs at a time. It also removes what a power cut has left of an earlier one. */
@@ -75,11 +68,9 @@ static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
         p->lock = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (p->lock < 0)
                 return fail(reterr, -errno, "%s cannot be opened: %s", parent, strerror(errno));
-        while (flock(p->lock, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK) {
-                r = pause_briefly(p, reterr);
-                if (r < 0)
-                        return r;
-        }
+        while (flock(p->lock, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
+                if (poll(&(struct pollfd){ .fd = p->cancel_fd, .events = POLLIN }, 1, PAUSE_MSEC) > 0)
+                        return fail_stopped(reterr);
 
         p->scratch = format("%s/.proof", parent);
         r = remove_tree(p->scratch);
@@ -110,47 +101,21 @@ static void drop_etcd_variables(void) {
         }
 }
 
-static int spawn(Proof *p, char *const *command, Error **reterr) {
-        _cleanup_close_ int output = open(OUTPUT, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-        int r;
+static int exec_command(const void *userdata, Error **reterr) {
+        char *const *command = userdata;
 
-        r = output < 0 ? -errno : process_spawn(command, -1, output, output, &p->child);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be started: %s", command[0], strerror(-r));
-        return 0;
-}
-
-/* Returns whether the child has ended, and then its status. */
-static bool has_ended(Proof *p, int *ret_status) {
-        if (waitpid(p->child, ret_status, WNOHANG) != p->child)
-                return false;
-
-        p->child = 0;
-        return true;
-}
-
-static void read_output(char ***ret) {
-        _cleanup_close_ int fd = open(OUTPUT, O_RDONLY | O_CLOEXEC);
-        _cleanup_free_ char *text = xcalloc(1, OUTPUT_SIZE_MAX + 1);
-        char *saved = NULL;
-
-        if (fd < 0 || read(fd, text, OUTPUT_SIZE_MAX) < 0)
-                return;
-
-        for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
-                strv_append(ret, line);
+        execvp(command[0], command);
+        return fail(reterr, -errno, "%s cannot be started: %s", command[0], strerror(errno));
 }
 
 /* Returns -EREMOTEIO only if the program itself reports damage. Such a report may contain keys, so it goes to the
  * journal alone, which fewer people can read than a job's result. */
-static int fail_with_output(const char *program, int status, Error **reterr) {
-        _cleanup_strv_ char **lines = NULL;
+static int fail_with_output(const Proof *p, const char *program, Error **reterr) {
+        _cleanup_strv_ char **lines = throwaway_read_log(&p->child);
         _cleanup_free_ char *failure = NULL;
         struct statvfs fs;
-        size_t n;
+        size_t n = strv_length(lines);
 
-        read_output(&lines);
-        n = strv_length(lines);
         for (size_t i = n > JOURNAL_LINES ? n - JOURNAL_LINES : 0; i < n; i++)
                 fprintf(stderr, "%s\n", lines[i]);
 
@@ -158,7 +123,7 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
         if (failure)
                 fprintf(stderr, "%s has failed: %s\n", program, failure);
 
-        if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+        if (WIFSIGNALED(p->child.status) && WTERMSIG(p->child.status) == SIGKILL)
                 return fail(reterr, -EINTR, "%s was killed, perhaps for lack of memory", program);
         if (statvfs(".", &fs) >= 0 && (uint64_t) fs.f_bavail * fs.f_frsize < 64 * MIB)
                 return fail(reterr, -ENOSPC, "the disk of the throwaway etcd is full");
@@ -173,24 +138,23 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
 
 /* A request has failed with `error`. That shows damage only if etcd has crashed, and says so. */
 static int explain_failed_request(Proof *p, int error, Error **reterr) {
-        int status;
+        int r;
 
-        if (error == -ECANCELED || p->child == 0)
+        if (error == -ECANCELED || p->child.pid == 0)
                 return error;
 
-        for (unsigned i = 0; i < CRASH_PAUSES; i++) {
-                if (has_ended(p, &status))
-                        return fail_with_output("etcd", status, reterr);
-                if (pause_briefly(p, NULL) < 0)
-                        break;
-        }
+        do
+                r = throwaway_wait(&p->child, CRASH_TIMEOUT, p->cancel_fd);
+        while (r == 0);
+        if (r == -ECHILD)
+                return fail_with_output(p, "etcd", reterr);
         return error == -EREMOTEIO || error == -EBADMSG ? -EIO : error;
 }
 
 static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
         _cleanup_strv_ char **command = NULL;
         _cleanup_free_ char *program = NULL;
-        int r, status;
+        int r;
 
         r = restore_program_find(NULL, &program, reterr);
         if (r < 0)
@@ -205,15 +169,13 @@ static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
         if (setenv("ETCDCTL_API", "3", 1) < 0)
                 return -errno;
 
-        r = spawn(p, command, reterr);
+        r = throwaway_start(&p->child, exec_command, command, reterr);
         if (r < 0)
                 return r;
-        while (!has_ended(p, &status)) {
-                r = pause_briefly(p, reterr);
-                if (r < 0)
-                        return r;
-        }
-        return status == 0 ? 0 : fail_with_output(program, status, reterr);
+
+        if (throwaway_wait(&p->child, UINT64_MAX, p->cancel_fd) != -ECHILD)
+                return fail_stopped(reterr);
+        return p->child.status == 0 ? 0 : fail_with_output(p, program, reterr);
 }
 
 static int start_etcd(Proof *p, Error **reterr) {
@@ -231,7 +193,7 @@ static int start_etcd(Proof *p, Error **reterr) {
                 NULL,
         };
 
-        return spawn(p, (char *const *) command, reterr);
+        return throwaway_start(&p->child, exec_command, command, reterr);
 }
 
 /* ---- logging in and reading ---- */
@@ -240,7 +202,7 @@ static int start_etcd(Proof *p, Error **reterr) {
 static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, Error **reterr) {
         for (;;) {
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
-                int r, status;
+                int r;
 
                 if (path_exists(CERTIFICATE) > 0) {
                         r = etcd_client_new(&(EtcdOptions){ .user = login->user,
@@ -260,38 +222,24 @@ static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, Error **
                                 return 0;
                 }
 
-                if (has_ended(p, &status))
-                        return fail_with_output("etcd", status, reterr);
-                r = pause_briefly(p, reterr);
-                if (r < 0)
-                        return r;
+                r = throwaway_wait(&p->child, PAUSE_MSEC * USEC_PER_MSEC, p->cancel_fd);
+                if (r == -ECHILD)
+                        return fail_with_output(p, "etcd", reterr);
+                if (r == -ECANCELED)
+                        return fail_stopped(reterr);
         }
 }
 
-/* The hash makes etcd read every key and value. */
 static int read_data(EtcdClient *c, ProofResult *result, Error **reterr) {
-        _cleanup_(etcd_status_done) EtcdStatus status = {};
         EtcdAlarms alarms;
-        EtcdHash hash;
         int r;
 
-        r = etcd_status(c, CLIENT_URL, LOGIN_TIMEOUT, &status, reterr);
-        if (r < 0)
-                return r;
-        r = etcd_alarms(c, CLIENT_URL, LOGIN_TIMEOUT, &alarms, reterr);
-        if (r < 0)
-                return r;
-        r = etcd_hash_kv(c, CLIENT_URL, 0, READ_TIMEOUT, &hash, reterr);
+        r = throwaway_read_data(c, CLIENT_URL, /* every_key= */ true, READ_TIMEOUT, &result->revision, &alarms, reterr);
         if (r < 0)
                 return r;
 
-        r = etcd_count_keys(c, CLIENT_URL, READ_TIMEOUT, &result->keys, reterr);
-        if (r < 0)
-                return r;
-
-        result->revision = status.revision;
         result->alarms = etcd_alarms_to_string(&alarms, &result->pool);
-        return 0;
+        return etcd_count_keys(c, CLIENT_URL, READ_TIMEOUT, &result->keys, reterr);
 }
 
 /* This runs before the logins, because every password works while authentication is off. */
@@ -406,7 +354,7 @@ static int prove(Proof *p, ProofResult *result, Error **reterr) {
 int prove_run(int cancel_fd, Error **reterr) {
         _cleanup_json_ json_t *input = json_loadf(stdin, 0, NULL), *output = NULL;
         _cleanup_free_ Error *why = NULL;
-        _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF };
+        _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF, .child = THROWAWAY_NONE };
         _cleanup_(proof_result_done) ProofResult result = {};
         int r;
 
