@@ -44,7 +44,7 @@ typedef struct StoredBackup {
         uint64_t mtime_usec; /* of its etcd.snapshot; equal on hosts that share one file */
         bool has_configuration;
         bool was_verified; /* it has passed a verification, even if it is damaged now */
-        bool stray; /* it is another installation's, or dated more than a day ahead of the host's clock */
+        bool stray;        /* it is another installation's, or dated more than a day ahead of the host's clock */
 } StoredBackup;
 DECLARE_RECORD_PART(StoredBackup, stored_backup);
 

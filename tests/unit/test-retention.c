@@ -70,7 +70,11 @@ static void test_damage_shortens_no_life(void **state) {
 
 static void test_which_copy_is_replaced(void **state) {
         const StoredBackup good = {
-                .about = { .reason = BACKUP_NIGHTLY, .cluster_id = "a", .usec = MONDAY, .sha256 = "1", .verified = true },
+                .about = { .reason = BACKUP_NIGHTLY,
+                           .cluster_id = "a",
+                           .usec = MONDAY,
+                           .sha256 = "1",
+                           .verified = true },
                 .mtime_usec = MONDAY,
         };
         StoredBackup copy = good;
@@ -99,10 +103,8 @@ static void test_which_copy_is_replaced(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_days_and_weeks),
-                cmocka_unit_test(test_what_is_never_displaced),
-                cmocka_unit_test(test_dates_in_the_future),
-                cmocka_unit_test(test_damage_shortens_no_life),
+                cmocka_unit_test(test_days_and_weeks),         cmocka_unit_test(test_what_is_never_displaced),
+                cmocka_unit_test(test_dates_in_the_future),    cmocka_unit_test(test_damage_shortens_no_life),
                 cmocka_unit_test(test_which_copy_is_replaced),
         };
 

@@ -71,7 +71,8 @@ void check_keys_of_former_members(Examiner *e, const ViewHost *h);
 void check_keys_of_new_nodes(Examiner *e, const ViewHost *h);
 
 /* nights.c */
-ClusterCheck check_backup_verified, check_backup_complete, check_backup_copies, check_keys_fell, check_second_job_host, check_timers_leave;
+ClusterCheck check_backup_verified, check_backup_complete, check_backup_copies, check_keys_fell, check_second_job_host,
+        check_timers_leave;
 HostCheck check_notification_set, check_notification_delivered, check_doctor_timer_idle;
 HostCheck check_schedule_missed, check_timer_settings, check_schedule_stopped, check_schedule_refused,
         check_schedule_unknown, check_schedule_leaves, check_timer_of_leaving, check_journal_persistent;
