@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 
 #define MEMBERS_MAX 64U
+#define HANGUP_DELAY_MAX 900U /* seconds; about as long as TCP retransmits */
 
 static const char *next_line(const char *line) {
         line += strcspn(line, "\r\n");
@@ -119,9 +120,10 @@ int commands_reply_find(const char *output, uint64_t min_age, uint64_t max_age) 
                         break;
 
                 long id = strtol(pid, NULL, 10);
-                long long seconds = strtoll(age, NULL, 10);
+                long long seconds = strtoll(age, &age, 10);
+                unsigned delay = streq(age, ":orphan") ? HANGUP_DELAY_MAX : 0;
 
-                if (id > 0 && id <= INT_MAX && seconds >= 0 && (uint64_t) seconds >= min_age &&
+                if (id > 0 && id <= INT_MAX && seconds >= 0 && (uint64_t) seconds + delay >= min_age &&
                     (uint64_t) seconds <= max_age)
                         return (int) id;
         }

@@ -18,14 +18,20 @@
 /* Lists "PID:AGE" for the commands that still run for other logins of this user from this client, and then "end".
  * sshd gives each command a session, whose leader keeps SSH_CONNECTION in its environment even if it is sudo. Only root
  * can read that. A daemon has left the session, or no longer writes to sshd. An interactive shell and dhetcd's own
- * connection are skipped, and so is this query, whose command line contains the name of the bridge too. */
+ * connection are skipped, and so is this query, whose command line contains the name of the bridge too.
+ *
+ * The hangup of a terminal ends the leader, but not a command that ignores SIGHUP, as apt and rpm do. Such a command is
+ * listed as "PID:AGE:orphan" if it still has that terminal open. Unlike its environment, its login UID survives sudo. */
 #define LIST_COMMANDS                                                                                                  \
         "c=$1 u=$2 t=$(getconf CLK_TCK) now=$(cut -d\" \" -f22 /proc/self/stat); "                                     \
         "for p in /proc/[0-9]*; do read -r l <$p/stat || continue; set -- ${l##*\") \"}; "                             \
+        "e=${p#/proc/}:$(((now - ${20}) / t)); "                                                                       \
         "test $p = /proc/$4 && grep -qz \"^SSH_CONNECTION=$c \" $p/environ && grep -qzxF \"LOGNAME=$u\" $p/environ "   \
         "&& ! grep -q stdio-bridge $p/cmdline && { test $5 = 0 || test \"$(head -c1 $p/cmdline)\" != -; } "            \
-        "&& readlink $p/fd/1 $p/fd/2 | grep -qE \"^(pipe:|socket:|/dev/pts/)\" "                                       \
-        "&& printf \"%s \" $4:$(((now - ${20}) / t)); done 2>/dev/null; echo end"
+        "&& readlink $p/fd/1 $p/fd/2 | grep -qE \"^(pipe:|socket:|/dev/pts/)\" && printf \"%s \" $e; "                 \
+        "test $4 != 0 && test ! -e /proc/$4 && readlink $p/fd/[012] | grep -q \"^/dev/pts/.* (deleted)\" "             \
+        "&& test \"$(cat $p/loginuid)\" = \"$(cat /proc/self/loginuid)\" && printf \"%s \" $e:orphan; "                \
+        "done 2>/dev/null; echo end"
 #define COMMANDS_QUERY                                                                                                 \
         "set -- sh -c '" LIST_COMMANDS "' sh \"${SSH_CONNECTION%% *}\" \"$LOGNAME\"; "                                 \
         "test \"$(id -u)\" = 0 || set -- sudo -n \"$@\"; " REPLY_OF("test -n \"$SSH_CONNECTION\" && \"$@\"")
@@ -37,5 +43,6 @@ int cluster_reply_parse(const char *output, ClusterStatus *ret, Error **reterr) 
 /* Lists the valid addresses in the reply. Returns -EBADMSG if there is none. */
 int address_reply_parse(const char *output, char ***ret) _must_check_;
 
-/* Returns the process ID of a command whose age in seconds is in the range, 0 if there is none, or -EBADMSG. */
+/* Returns the process ID of a command whose age in seconds is in the range, 0 if there is none, or -EBADMSG. An orphan
+ * may be younger, because its shell went on starting commands until the node noticed that the connection was lost. */
 int commands_reply_find(const char *output, uint64_t min_age, uint64_t max_age) _must_check_;

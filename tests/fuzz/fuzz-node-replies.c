@@ -23,6 +23,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 STRV_FOREACH (address, addresses)
                         MUST(address_check(*address) >= 0);
 
-        MUST(commands_reply_find(text, 1, 0) <= 0);
+        MUST(commands_reply_find(text, 86400, 0) <= 0);
         return 0;
 }

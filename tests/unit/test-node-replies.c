@@ -122,6 +122,8 @@ static void test_commands(void **state) {
         assert_int_equal(commands_reply_find(REPLY("end"), 0, 100), 0);
         assert_int_equal(commands_reply_find("11:50\r\n" REPLY("12:9 13:101 14:-1 end\r"), 10, 100), 0);
         assert_int_equal(commands_reply_find(REPLY("12:9 13:10 end"), 10, 100), 13);
+        assert_int_equal(commands_reply_find(REPLY("12:101:orphan 13:2:orphan end"), 10, 100), 13);
+        assert_int_equal(commands_reply_find(REPLY("13:2:orphan end"), 86400, 87000), 0);
         assert_int_equal(commands_reply_find(REPLY("12:9 "), 10, 100), -EBADMSG);
         assert_int_equal(commands_reply_find("sudo: a password is required\n" REPLY(""), 0, 100), -EBADMSG);
 }

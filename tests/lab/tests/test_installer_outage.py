@@ -60,6 +60,19 @@ class RunIsRepeated(OutageCase):
         self.assert_site_has_grown(job, runs=2)
         self.assert_outages(job, ("install-again", True))
 
+    def test_command_that_ignores_the_hangup_is_awaited(self):
+        """The hangup ends the shell and sudo, but neither the command nor the daemon."""
+        self.lab.make_ready()
+        node = address(4)
+        self.lab.write("dh4", "/usr/local/bin/unpack", "#!/bin/sh\nnohup sleep 900 >/dev/null 2>&1 &\n"
+                       "trap '' HUP\nflock /run/unpack.lock sleep 25 >/dev/null 2>&1\n", 0o755)
+        self.insert("half_done", f"! mkdir /tmp/failed || timeout --foreground 5 ssh -n -tt {node} "
+                    "\"sudo sh -c 'unpack; true'\" "
+                    f"|| exit 255; on_node {node} 'flock -n /run/unpack.lock true'")
+        job = self.grow()
+        self.assert_site_has_grown(job, runs=2)
+        self.assert_outages(job, ("install-again", True))
+
 
 class SilentInstaller(OutageCase):
     seconds = 300
