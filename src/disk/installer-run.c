@@ -22,7 +22,9 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(only_prepared, .empty = EMPTY_OMIT),
         FIELD(awaits_nodes, .empty = EMPTY_OMIT),
         FIELD(entry),
-        FIELD(installed));
+        FIELD(installed),
+        FIELD(began_usec, .empty = EMPTY_OMIT),
+        FIELD(ended_usec, .empty = EMPTY_OMIT));
 /* clang-format on */
 
 static char *stamp_installed(void) {
@@ -52,6 +54,9 @@ int installer_run_renew(const char *job, Error **reterr) {
 
         if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) < 0 || !streq(run.job, job))
                 return 0;
+
+        if (run.began_usec > 0 && run.ended_usec == 0)
+                run.ended_usec = now_real();
         return installer_run_note(&run, reterr);
 }
 

@@ -18,13 +18,17 @@ typedef struct InstallerRun {
         bool awaits_nodes;     /* "dhetcd install" has made the first run, and has prepared the new nodes */
         const char *entry;     /* the last entry of the history at the time of the run; NULL up to 1.9.0 */
         const char *installed; /* a stamp of the installed cluster.cnf when the record was written; NULL up to 1.4.0 */
+
+        /* The times of a run that may have left commands on the nodes, in CLOCK_REALTIME; otherwise 0. */
+        uint64_t began_usec, ended_usec;
 } InstallerRun;
 DECLARE_RECORD(InstallerRun, installer_run);
 
 /* Writes the record before a run, and again after one that has stopped short. */
 int installer_run_note(const InstallerRun *run, Error **reterr) _must_check_;
 
-/* Writes the record again if it is that job's, whose installer may have installed a cluster.cnf before it was ended. */
+/* Writes the record again if it is that job's, whose installer may have installed a cluster.cnf before it was ended.
+ * If the end of the run is unknown, the current time is recorded for it. */
 int installer_run_renew(const char *job, Error **reterr) _must_check_;
 
 /* Removes the record after a complete run. */

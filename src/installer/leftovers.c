@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "basic/threads.h"
+#include "disk/installer-run.h"
 #include "installer-ssh.h"
 #include "node-replies.h"
 #include "processes/login.h"
@@ -18,6 +19,7 @@
 typedef struct NodeQuery {
         Work *work;
         const FailedRun *run;
+        uint64_t since; /* CLOCK_BOOTTIME; the moment to which the times of the run refer */
         const char *node;
         bool is_local;
         bool is_done; /* no command is left, or another query would fail in the same way */
@@ -41,12 +43,14 @@ static void query_commands(void *item) {
                 return;
         }
 
-        uint64_t youngest = (now_boot() - q->run->ended) / USEC_PER_SEC;
-        uint64_t oldest = (now_boot() - q->run->began) / USEC_PER_SEC;
+        uint64_t youngest = (q->run->ended_ago + now_boot() - q->since) / USEC_PER_SEC;
+        uint64_t oldest = (q->run->began_ago + now_boot() - q->since) / USEC_PER_SEC;
 
         r = commands_reply_find(output, youngest > AGE_TOLERANCE ? youngest - AGE_TOLERANCE : 0,
                                 oldest + AGE_TOLERANCE);
-        q->has_failed = r < 0;
+
+        /* If sudo denies the query, the job can only wait blindly, which is useless long after the run. */
+        q->has_failed = r < 0 && q->run->ended_ago < COMMANDS_TIMEOUT;
         if (r >= 0)
                 q->pid = r;
         q->is_done = q->pid == 0; /* sudo may send a mail each time that it denies the query. */
@@ -100,6 +104,7 @@ static const NodeQuery *await_queries(Work *w, const FailedRun *run, NodeQuery *
 char *leftovers_await(Work *w, const FailedRun *run) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_free_ NodeQuery *queries = NULL;
+        const uint64_t since = now_boot();
         const NodeQuery *busy;
         size_t n = 0;
 
@@ -111,10 +116,26 @@ char *leftovers_await(Work *w, const FailedRun *run) {
         queries = xcalloc(nodes->n + 1, sizeof(NodeQuery));
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
                 if (cnf_node_label(node))
-                        queries[n++] = (NodeQuery){ w, run, cnf_node_label(node), cnf_node_is_this_host(node) };
+                        queries[n++] = (NodeQuery){ w, run, since, cnf_node_label(node), cnf_node_is_this_host(node) };
 
         busy = await_queries(w, run, queries, n);
         if (!busy)
                 return NULL;
         return format("a command of that run is still running on %s, as process %d", busy->node, busy->pid);
+}
+
+char *leftovers_await_earlier(Work *w) {
+        _cleanup_(installer_run_done) InstallerRun run = {};
+        const uint64_t now = now_real();
+
+        if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) < 0 || run.began_usec == 0)
+                return NULL;
+
+        /* The end is unknown if the job was never recovered on this host. The clock may also have been set back. */
+        const FailedRun failed = {
+                .began_ago = run.began_usec < now ? now - run.began_usec : 0,
+                .ended_ago = run.ended_usec > 0 && run.ended_usec < now ? now - run.ended_usec : 0,
+                .site_is_back = true,
+        };
+        return leftovers_await(w, &failed);
 }

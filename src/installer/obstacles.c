@@ -11,6 +11,7 @@
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
+#include "leftovers.h"
 #include "may-run.h"
 #include "state.h"
 #include "systemd/scheduled-shutdown.h"
@@ -198,6 +199,17 @@ static void check_cluster(Obstacles *o, bool deephaven_runs) {
                 check_script_owners_of(o, &cluster, cnf.others);
 }
 
+/* ---- commands of an earlier run ---- */
+
+static void check_leftovers(Obstacles *o, bool deephaven_runs) {
+        _cleanup_free_ char *leftover = leftovers_await_earlier(o->work);
+
+        if (leftover)
+                report_obstacle(o, deephaven_runs,
+                                error_new("An earlier installer run did not finish, and %s", leftover,
+                                          advise_text("Wait for that command to finish, or end it")));
+}
+
 /* ---- all of them ---- */
 
 static bool run_is_awaited(const Work *w, Fact running) {
@@ -224,6 +236,9 @@ int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **rete
         else /* The preflight of an addition checks etcd. */
                 check_cluster(&o, running == FACT_YES);
 
+        /* This check may take five minutes, so it is left to a job that would otherwise run the installer. */
+        if (o.result >= 0 && w->transaction && !w->request->kind->rehearses)
+                check_leftovers(&o, running == FACT_YES);
         if (o.result >= 0)
                 return 0;
 

@@ -130,7 +130,8 @@ int install_note_preparation(const Work *w, Error **reterr) {
 }
 
 /* Once the expected failure has occurred, the next run is the last one, and must not expect it again. */
-static int note_run(const Work *w, const char *upgrade, bool failed_as_expected, Error **reterr) {
+static int note_run(const Work *w, const ScriptRun *script, const char *upgrade, bool failed_as_expected,
+                    Error **reterr) {
         InstallerRun run = describe_run(w);
         _cleanup_(job_options_done) JobOptions options = job_options_copy(&run.options);
 
@@ -140,6 +141,13 @@ static int note_run(const Work *w, const char *upgrade, bool failed_as_expected,
         run.options = options;
         run.upgrade = upgrade;
         run.awaits_nodes = failed_as_expected && install_expects_setup_check(w);
+
+        if (script->ended == 0)
+                run.began_usec = now_real();
+        else if (!failed_as_expected || !script->end.names_check) {
+                run.began_usec = now_real() - (now_boot() - script->began);
+                run.ended_usec = run.began_usec + (script->ended - script->began);
+        }
         return installer_run_note(&run, reterr);
 }
 
@@ -228,7 +236,7 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
                            "The last installer run starts although the job was canceled, because Deephaven is waiting "
                            "for that run");
 
-        r = note_run(w, upgrade, /* failed_as_expected= */ false, reterr);
+        r = note_run(w, run, upgrade, /* failed_as_expected= */ false, reterr);
         if (r < 0)
                 return r;
 
@@ -249,7 +257,7 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
         /* Update the record of the unfinished installation, because the failed run may have installed a new cluster.cnf
          * or another Deephaven version. */
         after = realpath(DH_LATEST, NULL);
-        (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
+        (void) (note_run(w, run, before && after && !streq(before, after) ? basename(after) : upgrade,
                          /* failed_as_expected= */ r == 0, NULL) < 0);
         if (r < 0)
                 error_attach(reterr,
@@ -334,7 +342,8 @@ static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *n
 
         /* The next run must not overlap this one, whether that is a repetition or the last run. */
         if ((next && !obstacle) || may_go_on) {
-                run->leftover = leftovers_await(w, &(FailedRun){ run->began, run->ended, site_is_back });
+                run->leftover = leftovers_await(
+                        w, &(FailedRun){ now_boot() - run->began, now_boot() - run->ended, site_is_back });
                 obstacle = find_repeat_obstacle(w, run, site_is_back && work_patience(w) > 0);
         }
         if (!next)

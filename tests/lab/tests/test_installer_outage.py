@@ -74,6 +74,41 @@ class RunIsRepeated(OutageCase):
         self.assert_outages(job, ("install-again", True))
 
 
+class RunOfEarlierJob(OutageCase):
+    seconds = 250
+
+    def interrupt(self, *argv: str) -> None:
+        """Kills a job during a command on dh4 that works until /run/go-on exists. A second run fails on its lock."""
+        self.lab.make_ready()
+        node = address(4)
+        self.lab.write("dh4", "/usr/local/bin/unpack", "#!/bin/sh\nuntil [ -e /run/go-on ]; do sleep 1; done\n", 0o755)
+        self.insert("half_done", f"! mkdir /tmp/failed || on_node {node} 'flock /run/unpack.lock unpack'; "
+                    f"on_node {node} 'flock -n /run/unpack.lock true'")
+        self.lab.exec("dh1", ["dhetcd", *argv, "--no-block", AT])
+        self.wait("the command", lambda: self.lab.exec("dh4", ["pgrep", "-x", "unpack"], check=False).stdout, 300)
+        self.typed(f"systemctl kill --kill-who=main --signal=KILL dhetcd-job-{self.newest_job()['job']}")
+        self.assertEqual(self.ended()["state"], "failed")
+
+    def test_next_job_is_refused_only_while_the_command_remains(self):
+        self.interrupt("grow", *NEW)
+        self.lab.wait_processes()
+        job = self.grow(expect=REFUSED)
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("refused", 1))
+        self.assertIn(f"is still running on {address(4)}", job["text"])
+
+        self.lab.write("dh4", "/run/go-on", "")
+        self.assert_site_has_grown(self.grow(), runs=2)
+
+    def test_next_job_waits_for_the_command(self):
+        self.interrupt("install")
+        self.lab.exec("dh1", ["dhetcd", "install", "--no-block", AT])
+        job = self.newest_job()["job"]
+        self.wait("the wait", lambda: any("waiting for process" in line["MESSAGE"] for line in self.journal(job)), 120)
+        self.assertEqual(self.lab.installer_runs(), 1)
+        self.lab.write("dh4", "/run/go-on", "")
+        self.assertEqual((self.ended()["state"], self.lab.installer_runs()), ("succeeded", 2))
+
+
 class SilentInstaller(OutageCase):
     seconds = 300
     lab_options = {**SiteCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
