@@ -44,19 +44,31 @@ static bool is_type(const char *word) {
         return strv_contains((char *const *) types, word);
 }
 
-/* Besides "OK", these statuses are remarks on a service that works. The last three are those of monit 5.17. */
-static bool status_is_good(const char *status) {
+/* Besides "OK", these are remarks on a service that works. The last three are those of monit 5.17. */
+static bool remark_is_good(const char *remark) {
         static const char *const good[] = { "OK",          "Running",      "Waiting",   "Resource limit matched",
                                             "PID changed", "PPID changed", "Status ok", "Accessible",
                                             "Online" };
 
-        if (strstr(status, "failed"))
+        if (strstr(remark, "failed"))
                 return false;
+        if (strstr(remark, " matched limit")) /* From 6.1 on, monit names the resource. */
+                return true;
 
         for (size_t i = 0; i < ELEMENTSOF(good); i++)
-                if (strncasecmp(status, good[i], strlen(good[i])) == 0)
+                if (strncasecmp(remark, good[i], strlen(good[i])) == 0)
                         return true;
         return false;
+}
+
+/* monit joins the remarks of a status with " | ". */
+static bool status_is_good(const char *status) {
+        _cleanup_free_ char *copy = xstrdup(status);
+
+        for (char *rest = copy; rest;)
+                if (!remark_is_good(trim(strsep(&rest, "|"))))
+                        return false;
+        return true;
 }
 
 /* A summary may cut the word "pending". */
@@ -121,12 +133,19 @@ static int read_columns(DeephavenFacts *facts, char *line, DeephavenProcess *pro
                 process->active = streq(value, "active");
         if (streq(key, "pid") && !process->other_type && strtoul(value, NULL, 10) <= INT_MAX)
                 process->pid = (unsigned) strtoul(value, NULL, 10);
+
+        /* Before 6.0, the status stays good for the cycles of a rule "if does not exist for N cycles". */
+        if (streq(key, "pid") && streq(value, "-") && process->running)
+                process_set_ended(process, pool_format(&facts->pool, "%s, but without a process", process->status));
         if (streq(key, "status"))
                 set_status(facts, process, value);
         return 0;
 }
 
 static int read_line(DeephavenFacts *facts, char *line, DeephavenProcess **current) {
+        /* monit indents a property by two spaces, and the further lines of a program's output by more. */
+        if (starts_with(line, "   "))
+                return 0;
         if (*line == ' ' || starts_with(line, BOX_LINE))
                 return read_columns(facts, line, *current);
         if (*line == '\0' || starts_with(line, "This incident ")) /* sudo says so after its refusal */

@@ -112,6 +112,58 @@ static void test_words_of_a_status(void **state) {
         }
 }
 
+/* The forms of monit 5.25 to 6.1. Only 6.1 names the resource, and 6.0 no longer shows a dead process as OK. */
+static void test_status_and_pid(void **state) {
+        static const struct {
+                const char *status, *pid;
+                bool running, alive;
+        } cases[] = {
+                { "OK", "210", true, true },
+                { "OK", "-", false, false },
+                { "Resource limit matched", "-", false, false },
+                { "OK - restart pending", "-", false, true },
+                { "Resource limit matched | PID changed", "210", true, true },
+                { "Resource limit matched | Timeout", "210", false, true },
+                { "Memory usage matched limit", "210", true, true },
+                { "PID changed | CPU usage matched limit | Total filedescriptors usage matched limit", "210", true,
+                  true },
+                { "Threads count matched limit - restart pending", "210", true, true },
+                { "Connection failed | Memory usage matched limit", "210", false, true },
+                { "A word of a later release", "210", false, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_free_ char *text = format("Process 'a'\n  %-28s %s\n  %-28s \033[0;90m%s\033[0m\n", "status",
+                                                   cases[i].status, "pid", cases[i].pid);
+                _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
+
+                assert_int_equal(monit_output_parse(text, &facts), 0);
+                assert_int_equal(facts.processes[0].running, cases[i].running);
+                assert_int_equal(process_is_alive(facts.processes), cases[i].alive);
+        }
+}
+
+static void test_output_of_a_program(void **state) {
+        static const char text[] = "Program 'good'\n"
+                                   "  status                       OK\n"
+                                   "  monitoring mode              passive\n"
+                                   "  last output                  status  failed\n"
+                                   "                               status    connected\n"
+                                   "                               monitoring mode  active\n"
+                                   "                               Process 'other'\n\n"
+                                   "Program 'bad'\n"
+                                   "  status                       Status failed\n"
+                                   "  last output                  report\n"
+                                   "                               status    running late\n";
+        _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
+
+        assert_int_equal(monit_output_parse(text, &facts), 0);
+        assert_int_equal(facts.n_processes, 2);
+        expect_process(&facts, "good", true, false, 0);
+        expect_process(&facts, "bad", false, false, 0);
+        assert_false(facts.processes[0].active);
+}
+
 static void test_waiting(void **state) {
         _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
 
@@ -176,6 +228,8 @@ int main(void) {
                 cmocka_unit_test(test_status),
                 cmocka_unit_test(test_summaries),
                 cmocka_unit_test(test_words_of_a_status),
+                cmocka_unit_test(test_status_and_pid),
+                cmocka_unit_test(test_output_of_a_program),
                 cmocka_unit_test(test_waiting),
                 cmocka_unit_test(test_no_answer),
                 cmocka_unit_test(test_too_many_services),

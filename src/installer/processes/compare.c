@@ -42,6 +42,13 @@ void processes_update(const DeephavenFacts *earlier, DeephavenFacts *facts) {
 
 /* ---- one service ---- */
 
+/* Returns whether the service has a process, and a status that is neither good nor a failed test. That status may be a
+ * mere remark, so the job reports it, but neither waits for it to change nor counts the process as down. */
+static bool has_unknown_status(const DeephavenProcess *process) {
+        return process_is_alive(process) && !process->running && !process->starting &&
+               !strstr(process->status, "failed");
+}
+
 /* Returns one of SERVICE_STOPPED and its siblings; NULL if the service is OK, or is not wanted. A service that was
  * stopped or starting before an installer was not known to fail, so its failure is news. */
 static const char *condition_of(const Comparison *c, size_t host, const char *name) {
@@ -69,7 +76,7 @@ static const char *condition_of(const Comparison *c, size_t host, const char *na
 /* ---- waiting ---- */
 
 static uint64_t patience_with(const DeephavenProcess *now, const char *condition) {
-        if (!condition || streq(condition, SERVICE_AS_BEFORE))
+        if (!condition || streq(condition, SERVICE_AS_BEFORE) || has_unknown_status(now))
                 return 0;
         if (now->unchecked)
                 return PROCESSES_TIMEOUT;
@@ -340,7 +347,7 @@ static bool configuration_server_is_down(const Comparison *c) {
                 FOREACH_ITEM (process, c->now + i, processes) {
                         if (process_rank(process->name) != RANK_CONFIGURATION)
                                 continue;
-                        if (process->running || process->unchecked)
+                        if (process->running || process->unchecked || has_unknown_status(process))
                                 return false;
                         listed = true;
                 }
