@@ -6,6 +6,7 @@
 #include "basic/string-util.h"
 
 #define NAME_SIZE_MAX 128U
+#define PATTERN_CHARACTERS "\\^$[()|*+?{"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* clang-format off */
@@ -115,22 +116,57 @@ bool process_name_is_valid(const char *name) {
 /* Returns a name as one word of a shell command. The result is valid until the block ends. */
 #define PROCESS_WORD(name) (monit_word_is_plain(name) ? (name) : SHELL_QUOTED(name))
 
-char *monit_command(const char *admin, const char *verb, const char *name) {
-        _cleanup_free_ char *words = process_name_is_valid(name) ? format("%s %s", verb, PROCESS_WORD(name))
-                                                                 : xstrdup(name ? "summary" : verb);
+/* A dot is left alone, because it matches itself. */
+char *process_name_pattern(const char *name) {
+        char *pattern, *end;
 
-        if (!monit_word_is_plain(admin))
-                return format(DH_MONIT " %s", words);
-        return format("sudo -u %s " DH_MONIT " %s", admin, words);
+        if (!strpbrk(name, PATTERN_CHARACTERS))
+                return NULL;
+
+        pattern = end = xmalloc(2 * strlen(name) + sizeof("^$"));
+        *end++ = '^';
+        for (const char *c = name; *c; c++) {
+                if (strchr(PATTERN_CHARACTERS ".", *c))
+                        *end++ = '\\';
+                *end++ = *c;
+        }
+        memcpy(end, "$", sizeof("$"));
+        return pattern;
+}
+
+char *monit_call(const char *program, const char *verb, const char *name) {
+        _cleanup_free_ char *pattern = process_name_pattern(name);
+
+        if (!pattern)
+                return format("%s %s %s", program, verb, PROCESS_WORD(name));
+        return format("%s %s %s || %s %s %s", program, verb, SHELL_QUOTED(pattern), program, verb, SHELL_QUOTED(name));
+}
+
+char *monit_command(const char *admin, const char *verb, const char *name) {
+        _cleanup_free_ char *program =
+                monit_word_is_plain(admin) ? format("sudo -u %s " DH_MONIT, admin) : xstrdup(DH_MONIT);
+
+        if (process_name_is_valid(name))
+                return monit_call(program, verb, name);
+        return format("%s %s", program, name ? "summary" : verb);
 }
 
 char *monit_command_for_each(const char *admin, const char *verb, char *const *names) {
         _cleanup_free_ char *call = monit_command(admin, verb, /* name= */ NULL), *list = NULL;
-        _cleanup_strv_ char **words = NULL;
+        _cleanup_strv_ char **words = NULL, **commands = NULL;
+        bool has_pattern = false;
 
-        STRV_FOREACH (name, names)
-                if (process_name_is_valid(*name))
-                        strv_append(&words, PROCESS_WORD(*name));
+        STRV_FOREACH (name, names) {
+                _cleanup_free_ char *command = monit_command(admin, verb, *name);
+
+                if (!process_name_is_valid(*name))
+                        continue;
+                strv_append(&words, PROCESS_WORD(*name));
+                strv_append(&commands, command);
+                has_pattern = has_pattern || strpbrk(*name, PATTERN_CHARACTERS);
+        }
+        if (has_pattern)
+                return strv_join(commands, "; ");
         if (!words)
                 return monit_command(admin, "summary", /* name= */ NULL);
 

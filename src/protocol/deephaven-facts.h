@@ -87,9 +87,16 @@ void process_set_ended(DeephavenProcess *process, const char *status);
 bool process_name_is_valid(const char *name);
 bool monit_word_is_plain(const char *word); /* it needs no quoting */
 
+/* From 5.28 on, monit takes a name for a regular expression. Returns one that matches only this name, or NULL if the
+ * name needs none. An older monit rejects the expression, and is then given the name. Caller frees. */
+char *process_name_pattern(const char *name);
+
+/* Returns the shell command "PROGRAM VERB NAME", which tries that expression first. Caller frees. */
+char *monit_call(const char *program, const char *verb, const char *name);
+
 /* Returns "sudo -u ADMIN dh_monit VERB NAME". `admin` and `name` may be NULL. A name that dh_monit could mistake gives
  * the command that lists all services. Caller frees. */
 char *monit_command(const char *admin, const char *verb, const char *name);
 
-/* The same for several services, as a loop of the shell. */
+/* The same for several services, as a loop of the shell if their names allow that. */
 char *monit_command_for_each(const char *admin, const char *verb, char *const *names);

@@ -2,6 +2,7 @@
 
 #include "test-util.h"
 
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/monit-output.h"
 
@@ -211,9 +212,12 @@ static void test_too_many_services(void **state) {
 
 static void test_commands(void **state) {
         static const char *const cases[][2] = {
-                { "db_dis", "start db_dis" }, { "a; reboot", "start 'a; reboot'" },
-                { "all", "summary" },         { "--help", "summary" },
+                { "db_dis", "start db_dis" },
+                { "a; reboot", "start 'a; reboot'" },
+                { "all", "summary" },
+                { "--help", "summary" },
                 { "a down", "summary" },
+                { "feed (EU).1", "start '^feed \\(EU\\)\\.1$' || " DH_MONIT " start 'feed (EU).1'" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
@@ -221,6 +225,16 @@ static void test_commands(void **state) {
 
                 assert_string_equal(strchr(command, ' ') + 1, cases[i][1]);
         }
+}
+
+static void test_commands_for_several_services(void **state) {
+        _cleanup_free_ char *plain =
+                monit_command_for_each(NULL, "start", (char *[]){ (char *) "a", (char *) "b c", NULL });
+        _cleanup_free_ char *mixed =
+                monit_command_for_each(NULL, "start", (char *[]){ (char *) "a", (char *) "b|c", NULL });
+
+        assert_string_equal(plain, "for name in a 'b c'; do " DH_MONIT " start \"$name\"; done");
+        assert_string_equal(mixed, DH_MONIT " start a; " DH_MONIT " start '^b\\|c$' || " DH_MONIT " start 'b|c'");
 }
 
 int main(void) {
@@ -234,6 +248,7 @@ int main(void) {
                 cmocka_unit_test(test_no_answer),
                 cmocka_unit_test(test_too_many_services),
                 cmocka_unit_test(test_commands),
+                cmocka_unit_test(test_commands_for_several_services),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

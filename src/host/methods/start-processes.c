@@ -33,8 +33,12 @@ static int check_names(char *const *names, Error **reterr) {
 static int tell_each(const Call *c, const AdminUser *admin, const char *verb, char *const *names, int result,
                      Error **reterr) {
         STRV_FOREACH (name, names) {
+                _cleanup_free_ char *pattern = process_name_pattern(*name);
                 _cleanup_free_ Error *why = NULL;
                 int r;
+
+                if (pattern && monit_tell(c, admin, verb, pattern, /* reterr= */ NULL) >= 0)
+                        continue;
 
                 r = monit_tell(c, admin, verb, *name, &why);
                 result = fail_also(reterr, result, r, why);

@@ -101,7 +101,7 @@ int login_ask(Work *w, const char *node, const char *admin, DeephavenFacts *fact
 
 static void append_calls(char ***calls, const char *verb, char *const *names) {
         STRV_FOREACH (name, names) {
-                _cleanup_free_ char *call = format("m %s %s", verb, SHELL_QUOTED(*name));
+                _cleanup_free_ char *call = monit_call("m", verb, *name);
 
                 strv_append(calls, call);
         }
