@@ -19,7 +19,6 @@
 typedef struct ProgramWatch {
         Work *work;
         const Program *program;
-        uint64_t silence_limit;
         bool is_silent, has_reported_silence, is_overdue;
         uint64_t next_check; /* CLOCK_BOOTTIME */
         char *reason_to_end; /* a clause */
@@ -103,7 +102,7 @@ static bool on_tick(void *userdata, const ProgramEnd *end, uint64_t silence) {
         const uint64_t window_end = w->request->options.deadline;
         const bool was_silent = watch->is_silent, was_overdue = watch->is_overdue;
 
-        watch->is_silent = silence >= watch->silence_limit;
+        watch->is_silent = silence >= watch->program->long_silence;
         watch->is_overdue = window_end > 0 && now_real() >= window_end;
 
         if (was_silent && !watch->is_silent) {
@@ -129,14 +128,12 @@ static bool on_tick(void *userdata, const ProgramEnd *end, uint64_t silence) {
 }
 
 int program_run_watched(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
-        _cleanup_(program_watch_done) ProgramWatch watch = { w, p, USEC_PER_SEC * 60 * SILENCE_MINUTES };
-        _cleanup_free_ Error *why = NULL;
         Program watched = *p;
+        _cleanup_(program_watch_done) ProgramWatch watch = { w, &watched };
+        _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (FAILPOINT_HURRIES(p->name))
-                watch.silence_limit = SILENCE_IN_TESTS;
-
+        watched.long_silence = FAILPOINT_HURRIES(p->name) ? SILENCE_IN_TESTS : USEC_PER_SEC * 60 * SILENCE_MINUTES;
         watched.on_tick = on_tick;
         watched.userdata = &watch;
         r = program_run(w, &watched, ret, &why);

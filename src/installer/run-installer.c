@@ -169,12 +169,16 @@ static int on_signal(sd_event_source *source, int fd, uint32_t events, void *use
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Run *r = userdata;
+        const uint64_t silence = now_boot() - r->last_output;
 
         /* A pending signal of the window's timer would cancel the callback's calls to the hosts. */
         if (heed_cancellation(r))
                 return 0;
 
-        r->hangs = r->program->on_tick(r->program->userdata, r->end, now_boot() - r->last_output);
+        if (r->used > 0 && silence >= r->program->long_silence)
+                end_line(r);
+
+        r->hangs = r->program->on_tick(r->program->userdata, r->end, silence);
         if (r->hangs) {
                 stop_unit(r);
                 return 0;

@@ -21,6 +21,7 @@ typedef struct Program {
          * the program is ended as if it had timed out. May be NULL. */
         bool (*on_tick)(void *userdata, const ProgramEnd *end, uint64_t silence);
         void *userdata;
+        uint64_t long_silence; /* After this time, on_tick also gets a line that the program has not finished. */
 } Program;
 
 #define PROGRAM_TICK (5 * USEC_PER_SEC)

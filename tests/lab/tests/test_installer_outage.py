@@ -114,10 +114,10 @@ class SilentInstaller(OutageCase):
     lab_options = {**SiteCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
     def test_reported_and_ended_once_a_node_is_lost(self):
-        """The script turns the signal into an ordinary exit status."""
+        """The script leaves its last line unfinished, and turns the signal into an ordinary exit status."""
         self.lab.make_ready()
         self.lab.write("dh1", FAILPOINTS, "silence.master-install\n", 0o600)
-        self.insert("half_done", "trap 'exit 0' TERM; echo Unpacking on dh4; sleep 2000 & wait")
+        self.insert("half_done", "trap 'exit 0' TERM; printf 'Unpacking on dh4'; sleep 2000 & wait")
         self.start()
         self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1"), 300)
         mail, job = by_hand.mail(self.lab, "dh1"), self.newest_job()["job"]
