@@ -195,8 +195,9 @@ void check_data_newer(Examiner *e, const ViewHost *h) {
         f = finding_add(e, h->address, NULL,
                         "%s has the data of member %" PRIx64 " of this cluster, which the cluster does not list%s",
                         SHORT(path), data.identity.member_id,
-                        removals_are_known(v) ? " and has never removed, as after the revert of a machine"
-                                              : ". No member's database could be read to see whether it was removed");
+                        removals_are_known(v)
+                                ? " and has no record of removing, as after a restore or the revert of a machine"
+                                : ". No member's database could be read to see whether it was removed");
         finding_command(
                 f, h->address, "%s snapshot status -w table %s/member/snap/db", status_tool(v), SHELL_QUOTED(path),
                 advise_text("Stop etcd there first, and compare the revision with the cluster's, which is %" PRId64
