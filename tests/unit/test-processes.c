@@ -319,6 +319,8 @@ static void test_patience(void **state) {
                 { STARTS("x"), HOST("a", STARTS("x")), 0, PROCESSES_STALL },
                 { RUNS("x"), HOST("a", BROKEN("x")), PROCESSES_TIMEOUT, PROCESSES_TIMEOUT },
                 { BROKEN("x"), HOST("a", BROKEN("x")), 0, 0 },
+                { RUNS("x"), HOST("a", ALERTS("x")), PROCESSES_TIMEOUT, PROCESSES_TIMEOUT },
+                { RUNS("x"), HOST("a", { "x", "A word of a later release", .active = true, .pid = 7 }), 0, 0 },
                 { PASSIVE("x"), HOST("a", { "x", "Does not exist" }), PROCESSES_GRACE, PROCESSES_GRACE },
                 { RUNS("x"), HOST("a", STOPPED("x")), PROCESSES_GRACE, PROCESSES_GRACE },
                 { STOPPED("x"), HOST("a", STOPPED("x")), 0, 0 },
