@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 
-/* The bytes of an escape sequence from ESC on: "\033[0;31m", "\033]0;title\007", or ESC alone. */
+/* The bytes of an escape sequence from ESC on: "\033[0;31m", "\033]0;title\007", "\033(B", or ESC alone. */
 static size_t escape_size(const char *p, const char *end) {
         const char *start = p++;
 
@@ -18,7 +18,7 @@ static size_t escape_size(const char *p, const char *end) {
                         p++;
                 return (size_t) (p - start) + (p < end);
         }
-        return 1;
+        return end - p >= 2 && *p == '(' ? 3 : 1;
 }
 
 char *installer_line_clean(const char *text, size_t size) {

@@ -12,5 +12,8 @@ int vendor_scripts_check(Error **reterr) _must_check_;
 /* The same regardless of dhetcd.conf, and without a hint. */
 int vendor_scripts_check_owners(Error **reterr) _must_check_;
 
+/* For the scripts and the installer. tput(1) fails without colors, and RHEL's ncurses-base knows this terminal. */
+#define SCRIPT_TERMINAL "TERM=xterm"
+
 /* Begins the line that dhetcd adds to a script's output for a question that Answer= does not cover. */
 #define DIALOG_UNANSWERED "dhetcd: Unanswered question: "

@@ -13,6 +13,7 @@
 #include "basic/names.h"
 #include "deephaven/installer-output.h"
 #include "deephaven/secrets.h"
+#include "deephaven/vendor-scripts.h"
 #include "protocol/job-record.h"
 #include "run-installer.h"
 #include "systemd/unit-failure.h"
@@ -232,8 +233,7 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
                 .remains = true,
                 .user = p->installer->user,
                 .working_directory = p->installer->dir,
-                /* With TERM=dumb, tput(1) and clear(1) fail. */
-                .environment = (const char *const[]){ "TERM=ansi", output, agent, NULL },
+                .environment = (const char *const[]){ SCRIPT_TERMINAL, output, agent, NULL },
                 .binds_to = worker,
                 .writes_anywhere = true,
                 .log.job = r->w->job,

@@ -15,6 +15,7 @@ static void test_clean(void **state) {
                 { "a\tb\x01", "a b " },
                 { "\033[1;31mred\033[0m \033]0;title\007x\033", "red x" },
                 { "\033[", "" },
+                { "\033[1mbold\033(B\033[m text", "bold text" },
                 { " 10%\r 20%\r100%", "100%" },
                 { "line\r", "line" },
                 { "\xff\xfe", "??" },

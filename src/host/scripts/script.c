@@ -197,7 +197,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .start_timeout = call_timeout(c),
                 .working_directory = working_directory(),
                 /* The environment is that of an operator's root shell, after "source dh_users". */
-                .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
+                .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", SCRIPT_TERMINAL,
                                                       around->isolation ?: folders, NULL },
                 .input = input.path,
                 .writable = around->writable,
