@@ -18,6 +18,7 @@
 #include "resolve.h"
 #include "other-job.h"
 #include "inspect/restart-need.h"
+#include "systemd/journal.h"
 
 #define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
 
@@ -125,6 +126,9 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
 
         if (r < 0)
                 return r;
+        if (journal_drops_steps())
+                warn(w, "The journal of this host does not store the level info, so it will lack the steps of the job. "
+                        "For the fix, run: dhetcd doctor");
         if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
                 warn_of_versions(w, cluster);
                 warn_of_locks(w);

@@ -65,6 +65,7 @@ typedef struct NightFacts {
         const ScheduleFacts *schedules;
         size_t n_schedules;
         const char *journal_lost; /* why the journal does not survive a reboot: "runtime" or "tmpfs"; else NULL */
+        bool journal_drops_steps;
 } NightFacts;
 DECLARE_RECORD_PART(NightFacts, night_facts);
 

@@ -2,16 +2,20 @@
 
 #include "journal.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
 #include <systemd/sd-journal.h>
+#include <unistd.h>
 
 #include "basic/fs.h"
 #include "basic/string-util.h"
 
 #define LINE_SIZE_MAX 1024U
 #define TOTAL_SIZE_MAX (128U * 1024U)
+#define TEST_TIMEOUT USEC_PER_SEC
+#define TEST_PAUSE_USEC 20000U
 
 static int append_message(sd_journal *j, char ***lines) {
         _cleanup_free_ char *line = NULL;
@@ -170,6 +174,34 @@ int journal_read_event(const char *message_id, const char *unit, uint64_t since,
                 return r;
 
         return read_newest(j, since, /* max= */ 1, ret, NULL);
+}
+
+static bool has_entry(const char *field) {
+        _cleanup_(sd_journal_closep) sd_journal *j = NULL;
+
+        return sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) >= 0 &&
+               sd_journal_add_match(j, field, 0) >= 0 && sd_journal_next(j) > 0;
+}
+
+static bool stores_entry(int priority, const char *field) {
+        if (sd_journal_send("MESSAGE=Testing which log levels the journal stores", "PRIORITY=%d", priority, "%s", field,
+                            NULL) < 0)
+                return false;
+
+        for (uint64_t end = now_boot() + TEST_TIMEOUT; now_boot() < end; usleep(TEST_PAUSE_USEC))
+                if (has_entry(field))
+                        return true;
+        return false;
+}
+
+/* journald may only be slow. It stores entries in their order, so one has been dropped if a later one is there. */
+bool journal_drops_steps(void) {
+        _cleanup_free_ char *step = format("DHETCD_TEST=%d-%" PRIu64, (int) getpid(), now_real());
+        _cleanup_free_ char *later = format("%s-later", step);
+
+        if (stores_entry(LOG_INFO, step))
+                return false;
+        return (stores_entry(LOG_WARNING, later) || stores_entry(LOG_ERR, later)) && !has_entry(step);
 }
 
 static int journal_exists(const char *dir, sd_id128_t machine) {

@@ -4,6 +4,7 @@
 /* Reads lines back from the journal, newest last; made printable, each at most 1 KiB and all together at most 128 KiB
  * (the oldest go first). *ret is NULL where there are none. */
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -22,6 +23,9 @@ int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret)
 
 /* Reads the newest message that root has logged with this MESSAGE_ID and DHETCD_UNIT after `since`. */
 int journal_read_event(const char *message_id, const char *unit, uint64_t since, char ***ret) _must_check_;
+
+/* Returns true if journald certainly drops entries at the level of a job's steps. Logs one to find out. Needs root. */
+bool journal_drops_steps(void);
 
 /* Returns why a reboot erases this host's journal, "runtime" or "tmpfs". Returns NULL if it is not known to. */
 const char *journal_why_volatile(void);

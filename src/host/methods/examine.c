@@ -248,6 +248,7 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
                 .last_night = night ? &night->about : NULL,
                 .data_only = night && !night->has_configuration,
                 .journal_lost = journal_why_volatile(),
+                .journal_drops_steps = journal_drops_steps(),
         };
         facts->nights = nights;
         return add_schedules(bus, &facts->pool, nights);

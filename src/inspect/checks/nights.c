@@ -387,6 +387,14 @@ void check_journal_persistent(Examiner *e, const ViewHost *h) {
         const char *why = h->facts.nights ? h->facts.nights->journal_lost : NULL;
         Finding *f;
 
+        if (h->facts.nights && h->facts.nights->journal_drops_steps) {
+                f = finding_add(e, h->address, "levels",
+                                "journald does not store the level info, so the journal lacks the steps of a job");
+                finding_command(f, h->address,
+                                "mkdir -p " JOURNALD_DROP_INS
+                                " && printf '[Journal]\\nMaxLevelStore=info\\n' >" JOURNALD_DROP_INS
+                                "/zz-levels.conf && systemctl restart systemd-journald");
+        }
         if (!why)
                 return;
 

@@ -279,7 +279,7 @@ const Check checks[] = {
         { "timer-idle",           "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
           "The doctor timer of a former member no longer checks the cluster", .host = check_doctor_timer_idle },
         { "journal-volatile",     "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
-          "The journal does not survive a reboot", .host = check_journal_persistent },
+          "The journal drops the steps of a job, or does not survive a reboot", .host = check_journal_persistent },
         { "room-low",             "warning", { W, _, W, _, _, _, _, _, W, _, _, _ }, -ENOSPC,
           "There is little free space for the etcd data", .member = check_member_room },
         { "room-low",             "warning", { _, _, _, _, _, _, _, _, _, W, W, _ }, -ENOSPC,
