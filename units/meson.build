@@ -59,6 +59,10 @@ configure_file(input : 'dhetcd-history.service.in', output : 'dhetcd-history.ser
   install_dir : units_dir)
 install_data('sandbox.conf', 'worker.conf', install_dir : units_dir / 'dhetcd-history.service.d')
 
+foreach unit : ['dhetcd-.service', 'dhetcdd.service']
+  install_data('journal.conf', install_dir : units_dir / unit + '.d')
+endforeach
+
 # Of the transient units, by the beginning of their names.
 foreach prefix_of_name, files : {
   'job' : ['sandbox.conf', 'worker.conf'],

@@ -44,6 +44,9 @@ def common(lab):
     names = "".join(f"{h.address} {h.name}\n" for h in lab.hosts)
     paths.write(top / "etc/hosts",
                 f"127.0.0.1 localhost\n::1 localhost\n{net.BRIDGE_ADDRESS} lab\n{names}")
+    paths.write(top / "etc/ssh/sshd_config.d/10-lab.conf",
+                "HostKey /etc/ssh/ssh_host_ed25519_key\nPasswordAuthentication no\n")
+    paths.write(top / "etc/systemd/journald.conf.d/10-lab.conf", "[Journal]\nStorage=persistent\nSystemMaxUse=200M\n")
     paths.write(top / "etc/dh-standin.conf", standin_conf(lab))
     paths.write(top / "opt/deephaven/installer/cluster.cnf", cluster_cnf(lab.hosts, version=brought))
     if lab.thrifty:

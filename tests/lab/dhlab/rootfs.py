@@ -36,22 +36,6 @@ systemd-tmpfiles-setup.service systemd-update-done.service systemd-user-sessions
 UNCONFINED = ("systemd-journald.service", "systemd-logind.service", "systemd-networkd.service")
 SANDBOX = ("Protect", "Private", "Restrict", "SystemCall", "ReadWritePaths", "ImportCredential")
 
-SSHD = """\
-HostKey /etc/ssh/ssh_host_ed25519_key
-PermitRootLogin prohibit-password
-PasswordAuthentication no
-UseDNS no
-MaxStartups 100:30:200
-LoginGraceTime 30
-"""
-
-JOURNALD = """\
-[Journal]
-Storage=persistent
-RateLimitIntervalSec=0
-SystemMaxUse=200M
-"""
-
 
 def root(kind, suite, rebuild=False, say=print):
     """The path of a root file system, built now if it is not in the cache."""
@@ -122,8 +106,6 @@ def finish_host(at):
     drop_lines(at / "etc/pam.d/sshd", "pam_motd")  # it runs scripts for each connection
     for old in (at / "etc/ssh").glob("ssh_host_*"):
         old.unlink()
-    paths.write(at / "etc/ssh/sshd_config.d/10-lab.conf", SSHD)
-    paths.write(at / "etc/systemd/journald.conf.d/10-lab.conf", JOURNALD)
     (at / "var/log/journal").mkdir(exist_ok=True)
     admin = str(IRISADMIN_ID)
     run(["chroot", str(at), "groupadd", "--gid", admin, "irisadmin"])

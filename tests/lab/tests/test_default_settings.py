@@ -9,8 +9,8 @@ from support import SUCCEEDED, RealHostCase, address
 CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 DIRECTORIES_MAX = 64
 RESTORE_DEFAULTS = """
-sed -i /^RateLimit/d /etc/systemd/journald.conf.d/10-lab.conf
-sed -i '/^MaxStartups/d; /^LoginGraceTime/d' /etc/ssh/sshd_config.d/10-lab.conf
+rm /etc/systemd/journald.conf.d/10-lab.conf /etc/ssh/sshd_config.d/10-lab.conf
+echo 'session optional pam_motd.so motd=/run/motd.dynamic' >>/etc/pam.d/sshd
 systemctl restart systemd-journald ssh
 sed -i 's/^CURVE=.*/CURVE=(-newkey rsa:2048)/' /usr/illumon/latest/install/etcd/certificates.sh
 rm -f /run/dhetcd/in-line
