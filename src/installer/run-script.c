@@ -363,14 +363,11 @@ static int judge_other_failure(Work *w, const ScriptRun *run, Error **reterr) {
                 return fail(reterr, -EBUSY, INSTALLER_SCRIPT " failed (exit status %d), and %s", run->end.status,
                             run->leftover, advise_text("Wait for that command to finish, or end it"));
 
-        if (!run->evidence) {
-                Fact prepared = installer_has_prepared_nodes(w, &run->members);
+        Fact prepared = installer_has_prepared_nodes(w, &run->members);
 
-                if (prepared == FACT_NO) /* The preflight reports what the node lacks, and quotes the installer. */
-                        return 0;
-                if (!w->request->kind->adds || services_could_be_started(w))
-                        return installer_fail_unexpectedly(w, &run->end, prepared, reterr);
-        }
+        /* An outage excuses the failure, unless the preflight would refuse a node anyway. */
+        if ((!run->evidence || prepared == FACT_NO) && (!w->request->kind->adds || services_could_be_started(w)))
+                return installer_fail_unexpectedly(w, &run->end, prepared, reterr);
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                    "The first installer run failed (exit status %d), but not in " INSTALLER_EXPECTED ". The job "
@@ -387,16 +384,12 @@ static int finish_run(Work *w, ScriptRun *run, int result, const Error *why, Err
         if (NOTES(w, install_notes).complete)
                 return 0;
 
-        if (has_failed_elsewhere(w, run, result)) {
-                int r = judge_other_failure(w, run, reterr);
-
-                if (r < 0)
-                        return r;
-        }
-
         /* The preflight may still find that the run has not prepared a node. */
         strv_free(installer_state(w)->installer_output);
-        installer_state(w)->installer_output = TAKE_PTR(run->end.lines);
+        installer_state(w)->installer_output = run->end.lines ? strv_copy(run->end.lines) : NULL;
+        if (has_failed_elsewhere(w, run, result))
+                return judge_other_failure(w, run, reterr);
+
         work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven",
                       run->end.status);
         return 0;

@@ -123,9 +123,9 @@ class FailedNightOnSite(SiteCase):
 
     def test_first_run_has_to_bring_etcd(self):
         self.lab.break_script("dh3", "install_etcd", "fail")
-        job = self.grow(expect=ROLLED_BACK)
-        self.assertEqual(job["failed_step"], "preflight")
-        self.assertIn(f"{NEW[1]}: it has no etcd yet, although the installer has run", job["text"])
+        job = self.grow(expect=REFUSED)
+        self.assertEqual((job["state"], job["failed_step"]), ("failed", "install"))
+        self.assertIn("master_install.sh failed (exit status", job["text"])
         self.assertEqual([(one["source"], one["restricted"]) for one in job["problem"]["evidence"]],
                          [("master_install.sh", True)])
         self.assertEqual(self.judge(job).down, set())
