@@ -57,7 +57,7 @@ install_data('80-dhetcd.preset', install_dir : prefix / 'lib/systemd/system-pres
 # The exchange of the cluster's history.
 configure_file(input : 'dhetcd-history.service.in', output : 'dhetcd-history.service', configuration : unit_conf,
   install_dir : units_dir)
-install_data('sandbox.conf', 'worker.conf', install_dir : units_dir / 'dhetcd-history.service.d')
+install_data('10-sandbox.conf', 'worker.conf', install_dir : units_dir / 'dhetcd-history.service.d')
 
 foreach unit : ['dhetcd-.service', 'dhetcdd.service']
   install_data('journal.conf', install_dir : units_dir / unit + '.d')
@@ -65,18 +65,18 @@ endforeach
 
 # Of the transient units, by the beginning of their names.
 foreach prefix_of_name, files : {
-  'job' : ['sandbox.conf', 'worker.conf'],
-  'probe' : ['sandbox.conf', 'worker.conf'],
-  'proof' : ['sandbox.conf', 'proof.conf'],
-  'host' : ['sandbox.conf', 'host.conf'],
-  'metrics' : ['sandbox.conf', 'host.conf'],
-  'users' : ['sandbox.conf', 'stranger.conf'],
+  'job' : ['10-sandbox.conf', 'worker.conf'],
+  'probe' : ['10-sandbox.conf', 'worker.conf'],
+  'proof' : ['10-sandbox.conf', 'proof.conf'],
+  'host' : ['10-sandbox.conf', 'host.conf'],
+  'metrics' : ['10-sandbox.conf', 'host.conf'],
+  'users' : ['10-sandbox.conf', 'stranger.conf'],
   'users-private' : ['unreadable.conf'], # its name sorts after those of 'users', which count too
-  'connect' : ['sandbox.conf', 'stranger.conf'],
-  'survey' : ['sandbox.conf', 'survey.conf'],
-  'trial' : ['sandbox.conf', 'trial.conf'],
-  'etcd' : ['sandbox.conf', 'etcd-user.conf'],
-  'close' : ['sandbox.conf', 'close.conf'],
+  'connect' : ['10-sandbox.conf', 'stranger.conf'],
+  'survey' : ['10-sandbox.conf', 'survey.conf'],
+  'trial' : ['10-sandbox.conf', 'trial.conf'],
+  'etcd' : ['10-sandbox.conf', 'etcd-user.conf'],
+  'close' : ['10-sandbox.conf', 'close.conf'],
   'exec' : ['vendor.conf'],
 }
   install_data(files, install_dir : units_dir / 'dhetcd-@0@-.service.d'.format(prefix_of_name))
