@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Additions without the settings by which the lab saves time. README.md lists those settings."""
+"""Additions without the lab's own settings. README.md lists those settings."""
 
 import json
 import unittest
@@ -11,7 +11,12 @@ DIRECTORIES_MAX = 64
 RESTORE_DEFAULTS = """
 rm /etc/systemd/journald.conf.d/10-lab.conf /etc/ssh/sshd_config.d/10-lab.conf
 echo 'session optional pam_motd.so motd=/run/motd.dynamic' >>/etc/pam.d/sshd
+ssh-keygen -A
 systemctl restart systemd-journald ssh
+for timer in apt-daily apt-daily-upgrade dpkg-db-backup; do
+    systemctl unmask $timer.timer
+    systemctl start $timer.timer
+done
 sed -i 's/^CURVE=.*/CURVE=(-newkey rsa:2048)/' /usr/illumon/latest/install/etcd/certificates.sh
 rm -f /run/dhetcd/in-line
 """
