@@ -143,6 +143,11 @@ def stop_service(network: Network, call: Call) -> Json:
     return reply
 
 
+def stop_configuration_server(network: Network, call: Call) -> Json:
+    network.site.deephaven.stop_configuration_server()
+    return network.deliver(call)
+
+
 def stop_service_early(network: Network, call: Call) -> Json:
     """A person stops two services after the job has first queried monit, but before the installer starts."""
     servers = network.site.deephaven.servers
@@ -304,6 +309,7 @@ FAULTS = {
                              SIGKILL),
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
+    "person-stops-all": Fault("short", lambda site, call: site.deephaven.is_half_started(), stop_configuration_server),
     "person-stops-early": Fault("short", lambda site, call: call.method == "jar", stop_service_early),
     "old-returns": Fault("short", may_boot_old_host, boot_old_host),
     "window-ends": Fault("short", awaits_last_run, end_window),

@@ -33,6 +33,10 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow-once,install-again/dh1/installer.copy/1:silent-hour",
     # A recovery must remember that a person has killed the installer.
     "grow-once,install-again/dh1/installer.copy/1:killed",
+    # A silent installer must be left alone if the services could not be started anyway.
+    "grow-once,install-again/dh1/installer.stop/1:no-leader@forever",
+    # The repetition of a first run is not repeated, but its commands must not overlap the last run.
+    "grow,install/dh1/installer.copy/1:ssh-breaks",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
@@ -74,10 +78,14 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
         return call.name if call.is_installer_phase() and fault in ("fail", "crash") else None
     if base.endswith(":killed"):
         return each_method if fault == "crash" else None
+    if base.endswith(":no-leader@forever"):
+        return call.name if call.is_installer_phase() and fault == "hang" else None
+    if base.endswith(":ssh-breaks"):
+        return call.name if call.stage == "install" and fault.startswith("command-") else None
     if base.endswith(":silent-hour"):
         is_short = FAULTS[fault].kind == "short" and call.service == "ssh" and call.stage == "install-again"
         return each_method if is_short else None
-    if scenario in ("grow-slow", "upgrade-again"):
+    if scenario in ("grow-slow", "grow-again", "upgrade-again"):
         if fault not in ("fail", "crash"):
             return None
         return every_call if call.is_installer_phase() else call.stage

@@ -73,7 +73,9 @@ def find_exception(job: Job, outcome: str | None, number: int, name: str) -> str
         return "upgrade"
     if was_unavailable(job, number):
         return "node-unavailable"
-    return "started-once" if was_only_recorded(job, number, name) else None
+    if site.deephaven.configuration_server().stopped_again or was_only_recorded(job, number, name):
+        return "started-once"
+    return None
 
 
 def explain_outage(job: Job, outcome: str | None) -> str | None:
@@ -139,11 +141,20 @@ def check_silence(job: Job) -> None:
         require(job.site.installer.terminated_at >= max(earliest, hit.time + SILENCE), "the installer was ended early")
 
 
+def check_early_end(job: Job, outcome: str | None) -> None:
+    """A silent installer may still be working, so it is ended before its timeout only to start the services."""
+    for hit in job.hits:
+        if hit.fault == "hang" and hit.call.is_installer_phase() and find_prohibition(job, outcome) == "no-quorum":
+            require(job.site.installer.terminated_at >= hit.time + INSTALLER_TIMEOUT - hit.installer_time - SILENCE,
+                    "the installer was ended although no service could be started")
+
+
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exceptions that the stopped services need."""
     check_starts(job, outcome)
     check_downtime(job)
     check_silence(job)
+    check_early_end(job, outcome)
 
     exceptions = set()
     for number, name in sorted(job.site.deephaven.missing()):

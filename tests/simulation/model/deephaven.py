@@ -19,6 +19,7 @@ class Service:
     passive: bool = False  # monit starts it only when it is told to
     started_by_job: bool = False
     stopped_again: bool = False  # by a person, after the job has started it
+    stop_was_seen: bool = False  # monit has told the job about that
 
     def status(self, now: int) -> str:
         if not self.started:
@@ -41,6 +42,8 @@ class Server:
 
     def describe(self, now: int) -> Json:
         """Returns the answer to DescribeDeephaven."""
+        for service in self.services.values():
+            service.stop_was_seen = service.stopped_again
         processes = [{"name": name, "status": s.status(now), "running": s.status(now) == "OK", "stopped": not s.started,
                       "starting": s.status(now) == "Initializing", "active": not s.passive, "pid": s.pid(),
                       "dated": bool(s.started), "began_usec": s.started} for name, s in self.services.items()]
@@ -102,6 +105,17 @@ class Deephaven:
         if service := self.controller():
             service.started, service.stopped_again = 0, True
 
+    def configuration_server(self) -> Service:
+        return self.servers[1].services[START_ORDER[0]]
+
+    def is_half_started(self) -> bool:
+        """Returns whether the job has started the services that all others need, but not yet the controller."""
+        return {name for _, name in self.started_by_job()} == set(START_ORDER)
+
+    def stop_configuration_server(self) -> None:
+        service = self.configuration_server()
+        service.started, service.stopped_again = 0, True
+
     def upgraded(self) -> set[int]:
         return {number for number, server in self.servers.items()
                 if server.version not in (self.version, "") and number not in self.bare}
@@ -109,6 +123,8 @@ class Deephaven:
     def start(self, number: int, names: list[str], monitored: list[str]) -> None:
         """Starts services at the worker's request. monit also starts an active one that it is told to monitor."""
         require(self.servers[number].monit_runs, f"services were started on dh{number} without starting monit")
+        require(not self.configuration_server().stop_was_seen,
+                "services were started after a person had stopped the configuration server")
         for name in (*names, *monitored):
             service = self.servers[number].services[name]
             require(service.ran_before and not service.stopped_again,
@@ -116,7 +132,8 @@ class Deephaven:
             if service.passive and name not in names:
                 continue
             for needed in START_ORDER[:START_ORDER.index(name)] if name in START_ORDER else START_ORDER:
-                if self.servers[1].services[needed].status(self.etcd.now) != "OK":
+                earlier = self.servers[1].services[needed]
+                if earlier.status(self.etcd.now) != "OK" and not earlier.stopped_again:
                     self.out_of_order = f"{name} was started on dh{number} before {needed} was running"
             if not service.started:
                 service.started, service.started_by_job = self.etcd.now, True

@@ -30,6 +30,7 @@ class Scenario(NamedTuple):
     etcd_dead: bool = False  # Only that member's etcd is dead, and its host answers.
     slow: bool = False  # Each installer run stays within its time limit, but the job takes more than three hours.
     earlier_failure: str = ""  # An earlier job with the same request has failed, because its installer was killed here.
+    earlier_command: int = 0  # A command of that installer goes on working for this time after its job has ended.
 
     @property
     def installs(self) -> bool:
@@ -52,6 +53,8 @@ SCENARIOS = {
     "grow-once": Scenario(1, 3, "grow", scheduled=True),
     "upgrade": Scenario(1, 3, "grow", upgrade=True),
     "upgrade-again": Scenario(1, 3, "grow", upgrade=True, earlier_failure="install/dh1/installer.check/1"),
+    "grow-again": Scenario(1, 3, "grow", lacks_etcd=True, earlier_failure="install/dh1/installer.copy/1",
+                           earlier_command=280 * SECOND),
     "grow-slow": Scenario(1, 3, "grow", lacks_etcd=True, slow=True),
     "remove": Scenario(3, 3, "remove", leaves=3),
     "remove-dead": Scenario(3, 3, "remove", leaves=3, dead=True),
@@ -113,6 +116,8 @@ class Site:
         local.rename_job("89abcdef")
         for key in self.deephaven.missing():
             self.deephaven.services()[key].started = self.etcd.now
+        self.deephaven.servers[len(self.deephaven.servers)].command = (self.installer.terminated_at,
+                                                                       self.etcd.now + self.scenario.earlier_command)
         self.etcd.backed_up = False
         self.deephaven.version, self.deephaven.first_stop = self.installer.version, 0
         self.installer = Installer(self.deephaven, self.hosts, self.installer.version, self.scenario.leaves)
