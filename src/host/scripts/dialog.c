@@ -72,10 +72,31 @@ static void note_character(Dialog *d, char c) {
         d->line[d->used] = '\0';
 }
 
+static int tail_fd = -EBADF;
+
+void dialog_keep_tail(void) {
+        tail_fd = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
+        (void) dup2(STDERR_FILENO, STDOUT_FILENO);
+}
+
+void dialog_log(const char *line) {
+        off_t size;
+
+        dprintf(STDOUT_FILENO, "%s\n", line);
+        if (tail_fd < 0)
+                return;
+
+        dprintf(tail_fd, "%s\n", line);
+        size = lseek(tail_fd, 0, SEEK_CUR);
+        if (size > DIALOG_TAIL_SIZE)
+                (void) fallocate(tail_fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - DIALOG_TAIL_SIZE);
+}
+
 static void print_masked(const Dialog *d, const char *prefix, const char *text, size_t size) {
         _cleanup_free_ char *masked = d->secrets ? secrets_mask(d->secrets, text, size) : xstrndup(text, size);
+        _cleanup_free_ char *line = format("%s%s", prefix, masked);
 
-        dprintf(STDOUT_FILENO, "%s%s\n", prefix, masked);
+        dialog_log(line);
 }
 
 static void release_text(const Dialog *d, HeldLine *held, size_t size) {
@@ -217,7 +238,7 @@ static void reply_to_question(Dialog *d) {
         if (answer && d->repeats < REPEATS_MAX)
                 r = type_answer(d, answer, &why);
         if (why)
-                dprintf(STDOUT_FILENO, "dhetcd: Answer= cannot be used: %s\n", why->text);
+                print_masked(d, "dhetcd: Answer= cannot be used: ", why->text, strlen(why->text));
         if (r < 0)
                 leave_unanswered(d);
 

@@ -7,6 +7,15 @@
 #include "deephaven/secrets.h"
 #include "deephaven/vendor-scripts.h"
 
+#define DIALOG_TAIL_SIZE 65536
+
+/* For a unit whose standard output is a file. Redirects that output to standard error, which is the journal. The file
+ * keeps the last DIALOG_TAIL_SIZE bytes of what dialog_log() prints. */
+void dialog_keep_tail(void);
+
+/* Prints a line to standard output. All masked output of a script goes through this function. */
+void dialog_log(const char *line);
+
 /* Returns the script's exit status, or a negative errno if it was not started. A signal that ends the script also ends
  * this process. If `secrets` is NULL, the output is copied without masking. */
 int dialog_run(char *const *argv, char *const *answers, Secrets *secrets);

@@ -3,13 +3,13 @@
 #include "script-failure.h"
 
 #include <signal.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "basic/advice.h"
 #include "basic/remote-error.h"
 #include "basic/string-util.h"
+#include "deephaven/installer-output.h"
 #include "dialog.h"
-#include "systemd/journal.h"
 #include "systemd/unit-failure.h"
 
 #define READ_ONLY "Read-only file system"
@@ -19,19 +19,23 @@
 #define ON_EVERY_NODE "Every node needs this change. Run"
 #define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
 #define LINES_MAX 50U
-#define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
 
-/* Returns the script's last lines, or NULL. */
-static char **read_last_lines(const char *unit) {
-        for (unsigned round = 0; round < LATE_LINES_ROUNDS; round++) {
-                char **lines = NULL;
-                size_t earlier;
+char **script_read_last_lines(int fd) {
+        _cleanup_free_ char *text = xcalloc(DIALOG_TAIL_SIZE + 1, 1);
+        _cleanup_strv_ char **lines = NULL;
+        off_t size = lseek(fd, 0, SEEK_END);
 
-                (void) nanosleep(&(struct timespec){ .tv_nsec = 50000000 }, NULL);
-                if (journal_read_output(unit, LINES_MAX, &lines, &earlier) >= 0 && lines)
-                        return lines;
+        if (pread(fd, text, DIALOG_TAIL_SIZE, size > DIALOG_TAIL_SIZE ? size - DIALOG_TAIL_SIZE : 0) < 0)
+                return NULL;
+
+        for (char *rest = text; rest;) {
+                const char *raw = strsep(&rest, "\n");
+                _cleanup_free_ char *line = installer_line_clean(raw, strlen(raw));
+
+                if (*line)
+                        strv_append(&lines, line);
         }
-        return NULL;
+        return strv_length(lines) > LINES_MAX ? strv_copy(lines + strv_length(lines) - LINES_MAX) : TAKE_PTR(lines);
 }
 
 static const char *last_line_with(char *const *lines, const char *words) {
@@ -140,8 +144,7 @@ static bool tunes_the_kernel(char *const *lines, const char *complaint) {
 }
 
 /* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
-static Error *advise_on_output(const Config *config, const char *unit, const char *result) {
-        _cleanup_strv_ char **lines = read_last_lines(unit);
+static Error *advise_on_output(const Config *config, char *const *lines, const char *result) {
         const char *complaint = last_line_with(lines, READ_ONLY);
 
         if (tunes_the_kernel(lines, complaint))
@@ -164,7 +167,7 @@ static Error *advise_on_output(const Config *config, const char *unit, const cha
         return NULL;
 }
 
-int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
+int script_explain_failure(const Call *c, const Config *config, const char *script, char *const *lines,
                            const char *result, int status, Error **reterr) {
         _cleanup_free_ Error *advice = NULL;
 
@@ -174,15 +177,9 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
                             result, advise("For details, run", "journalctl -u 'dhetcd-exec-*'"),
                             advise("To log more detail at the next attempt, run", "systemd-analyze log-level debug"));
 
-        advice = advise_on_output(config, unit, result);
+        advice = advise_on_output(config, lines, result);
         result = unit_kill_cause(result, status == SIGKILL) ?: result;
         return fail(reterr, -EREMOTEIO, "the script %s failed (%s, status %d)%s%s", script, result, status,
                     advice && advice->n_reasons > 0 ? ". " : "", advice,
                     advise("To read the script's output, run", "journalctl DHETCD_JOB=%s", c->job));
-}
-
-void script_attach_lines(Error **error, const char *program, const char *unit) {
-        _cleanup_strv_ char **lines = read_last_lines(unit);
-
-        error_attach(error, &(Quotation){ .source = program, .lines = lines, .restricted = true });
 }

@@ -13,8 +13,8 @@
 #define SCRIPT_EXIT_NAMESPACE 226
 
 /* Sets *reterr, and returns -EREMOTEIO. `result` and `status` are those of the script's unit. */
-int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
+int script_explain_failure(const Call *c, const Config *config, const char *script, char *const *lines,
                            const char *result, int status, Error **reterr);
 
-/* Makes the last lines of a script's unit the evidence of a message. */
-void script_attach_lines(Error **error, const char *program, const char *unit);
+/* Returns the last lines of the file that dialog_log() has written, or NULL. Caller frees. */
+char **script_read_last_lines(int fd);

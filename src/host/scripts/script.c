@@ -81,19 +81,20 @@ int script_exec(const char *live_device, char *const *argv) {
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
+        dialog_keep_tail();
         if (streq(device, live_device))
                 return SCRIPT_EXIT_NAMESPACE;
 
         r = config_load(NULL, &config, NULL, &why);
         if (r < 0) {
-                fprintf(stderr, "%s\n", error_text(why, r));
+                dialog_log(error_text(why, r));
                 return EXIT_EXEC;
         }
 
         if (getenv(ISOLATION_VARIABLE)) {
                 r = isolation_enter(&why);
                 if (r < 0) {
-                        fprintf(stderr, "%s\n", error_text(why, r));
+                        dialog_log(error_text(why, r));
                         return SCRIPT_EXIT_NAMESPACE;
                 }
         }
@@ -103,7 +104,9 @@ int script_exec(const char *live_device, char *const *argv) {
 
         r = run_masked(argv, config);
         if (r < 0) {
-                fprintf(stderr, "%s cannot be run: %s\n", argv[0], strerror(-r));
+                _cleanup_free_ char *text = format("%s cannot be run: %s", argv[0], strerror(-r));
+
+                dialog_log(text);
                 return EXIT_EXEC;
         }
         return r;
@@ -159,7 +162,7 @@ static void surroundings_done(Surroundings *around) {
 }
 
 static int run_in_sandbox(const Call *c, const Script *s, const char *unit, const Surroundings *around,
-                          char **ret_result, Error **reterr) {
+                          const char *output, char **ret_result, Error **reterr) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
                             *folders = data_folders_describe(), *variables = strv_join(c->admin.variables, " ");
@@ -200,6 +203,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", SCRIPT_TERMINAL,
                                                       around->isolation ?: folders, NULL },
                 .input = input.path,
+                .output = output,
                 .writable = around->writable,
                 .hidden = around->hidden,
                 .private_network = around->isolation != NULL,
@@ -419,11 +423,15 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
 /* ---- all of it ---- */
 
 /* A process serves one call, whose scripts run one after another. */
-static struct { char program[NAME_MAX + 1], unit[NAME_MAX + 1]; } last_run;
+static struct {
+        char program[NAME_MAX + 1];
+        char **lines;
+} last_run;
 
 void script_add_evidence(Error **error) {
-        if (*last_run.unit)
-                script_attach_lines(error, last_run.program, last_run.unit);
+        if (last_run.lines)
+                error_attach(error,
+                             &(Quotation){ .source = last_run.program, .lines = last_run.lines, .restricted = true });
 }
 
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
@@ -442,7 +450,8 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         if (state.exec_main_status == SCRIPT_EXIT_CHDIR) {
                 _cleanup_free_ char *cause = format("the working directory %s cannot be entered", working_directory());
 
-                return script_explain_failure(c, config, program_of(s), unit, cause, SCRIPT_EXIT_NAMESPACE, reterr);
+                return script_explain_failure(c, config, program_of(s), last_run.lines, cause, SCRIPT_EXIT_NAMESPACE,
+                                              reterr);
         }
 
         if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
@@ -453,28 +462,34 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
                 result = "timeout";
         if (state.exec_main_status == SCRIPT_EXIT_NAMESPACE)
                 result = why ? why->text : NULL;
-        return script_explain_failure(c, config, program_of(s), unit, result ?: "unknown", state.exec_main_status,
-                                      reterr);
+        return script_explain_failure(c, config, program_of(s), last_run.lines, result ?: "unknown",
+                                      state.exec_main_status, reterr);
 }
 
 static int run_unit(const Call *c, const Script *s, const Config *config, const char *unit, const Surroundings *around,
                     Error **reterr) {
+        _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         _cleanup_free_ char *result = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = run_in_sandbox(c, s, unit, around, &result, &why);
+        r = unit_io_open_output(unit, &output, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_in_sandbox(c, s, unit, around, output.path, &result, &why);
         if (r == -ECONNRESET)
                 return fail(reterr, r, "script %s: %s", program_of(s), CAUSE(why, r));
         if (!result)
                 return fail(reterr, r, "script %s was not run: %s", program_of(s), CAUSE(why, r));
 
-        (void) snprintf(last_run.program, sizeof(last_run.program), "%s", program_of(s));
-        (void) snprintf(last_run.unit, sizeof(last_run.unit), "%s", unit);
-
         /* A script that was stopped may still be ending, and must write nothing after its result is recorded. */
         if (s->timed_out && *s->timed_out)
                 (void) (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT + JOB_GRACE, NULL) < 0);
+
+        (void) snprintf(last_run.program, sizeof(last_run.program), "%s", program_of(s));
+        strv_free(last_run.lines);
+        last_run.lines = script_read_last_lines(output.fd);
 
         r = judge_end(c, s, config, unit, result, why, reterr);
         unit_release(c->bus, unit);
