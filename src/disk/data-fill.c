@@ -5,6 +5,8 @@
 #include <fcntl.h>
 #include <fts.h>
 #include <linux/fs.h>
+#include <signal.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/sendfile.h>
@@ -14,12 +16,14 @@
 #include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/threads.h"
 #include "basic/untrusted-path.h"
 
 #define STAGING ".dhetcd-fill"
 #define MADE "data" /* in it */
 #define DEPTH_MAX 64U
 #define BLOCK (64U * 1024U)
+#define WRITEBACK_USEC (20 * USEC_PER_MSEC)
 #define PIECE ((size_t) 1 << 30)
 
 typedef struct Staging {
@@ -231,7 +235,16 @@ int data_copy_member(int from, const char *to, const char *similar, Error **rete
 
 /* ---- what a program makes ---- */
 
-static int run_fill_program(char *const *argv, Error **reterr) {
+/* The program syncs the database only after it has copied all of it. This keeps the disk busy during the copy. */
+static void start_writeback(void) {
+        _cleanup_close_ int fd = open(MADE "/member/snap/db", O_RDONLY | O_CLOEXEC);
+
+        if (fd >= 0)
+                (void) sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE);
+}
+
+/* The program is killed once its input has been rejected, because damaged data can make it hang. */
+static int run_fill_program(char *const *argv, atomic_bool *rejected, Error **reterr) {
         _cleanup_strv_ char **all = strv_copy(argv);
         int status;
         pid_t pid;
@@ -245,9 +258,14 @@ static int run_fill_program(char *const *argv, Error **reterr) {
                 execv(all[0], all);
                 _exit(127);
         }
-        while (waitpid(pid, &status, 0) < 0)
-                if (errno != EINTR)
+
+        for (pid_t ended; (ended = waitpid(pid, &status, WNOHANG)) != pid; usleep(WRITEBACK_USEC)) {
+                if (ended < 0)
                         return -errno;
+                if (*rejected)
+                        (void) kill(pid, SIGKILL);
+                start_writeback();
+        }
         if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
                 return 0;
         return fail(reterr, -EREMOTEIO, "%s failed with status %d", argv[0],
@@ -272,7 +290,44 @@ static int give_all(uid_t uid, gid_t gid) {
         return r;
 }
 
-int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Error **reterr) {
+typedef struct FillTask {
+        const FillProgram *program;
+        atomic_bool *rejected;
+        bool checks;
+        int result;
+        Error *error;
+} FillTask;
+
+static void run_fill_task(void *item) {
+        FillTask *t = item;
+
+        if (!t->checks) {
+                t->result = run_fill_program(t->program->argv, t->rejected, &t->error);
+                return;
+        }
+
+        t->result = t->program->check(t->program->userdata, &t->error);
+        *t->rejected = t->result < 0;
+}
+
+/* A failed check is reported first, because it explains a failure of the program. */
+static int run_and_check(const FillProgram *program, Error **reterr) {
+        atomic_bool rejected = false;
+        FillTask tasks[] = { { program, &rejected }, { program, &rejected, .checks = true } };
+        const FillTask *decisive;
+        int r = 0;
+
+        run_in_parallel(run_fill_task, tasks, program->check ? 2 : 1, sizeof(FillTask));
+
+        decisive = rejected ? &tasks[1] : &tasks[0];
+        if (decisive->result < 0)
+                r = fail_with(reterr, decisive->result, decisive->error);
+        free(tasks[0].error);
+        free(tasks[1].error);
+        return r;
+}
+
+int data_fill_run(const char *path, const FillProgram *program, Error **reterr) {
         _cleanup_(staging_done) Staging s = { -EBADF, -EBADF, NULL };
         int r;
 
@@ -281,10 +336,10 @@ int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Err
                 return r;
         if (fchdir(s.fd) < 0)
                 return -errno;
-        r = run_fill_program(argv, reterr);
+        r = run_and_check(program, reterr);
         if (r < 0)
                 return r;
-        r = give_all(uid, gid);
+        r = give_all(program->uid, program->gid);
         return r < 0 ? fail(reterr, r, "the owner of the files in %s cannot be set: %s", path, strerror(-r))
                      : staging_finish(&s, path, reterr);
 }

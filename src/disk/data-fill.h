@@ -11,8 +11,18 @@
  * change. -ELOOP where a symbolic link is in it. */
 int data_fill_copy(const char *path, const char *from, Error **reterr) _must_check_;
 
-/* Fills the data directory by running a program with "--data-dir DIRECTORY" added. The result belongs to uid:gid. */
-int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Error **reterr) _must_check_;
+typedef struct FillProgram {
+        char *const *argv; /* "--data-dir DIRECTORY" is added */
+        uid_t uid;         /* the owner of the result */
+        gid_t gid;
+
+        /* If set, this checks the program's input while the program runs. A failure discards the result. */
+        int (*check)(void *userdata, Error **reterr);
+        void *userdata;
+} FillProgram;
+
+/* Fills the data directory by running a program. */
+int data_fill_run(const char *path, const FillProgram *program, Error **reterr) _must_check_;
 
 /* Frees the disk space left in use by a call that was killed. */
 void data_fill_forget(const char *path);

@@ -151,7 +151,8 @@ static int explain_failed_request(Proof *p, int error, Error **reterr) {
         return error == -EREMOTEIO || error == -EBADMSG ? -EIO : error;
 }
 
-static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
+/* The checksums are compared while the program runs. */
+static int restore_data(Proof *p, Backup *b, Error **reterr) {
         _cleanup_strv_ char **command = NULL;
         _cleanup_free_ char *program = NULL;
         int r;
@@ -160,7 +161,7 @@ static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
         if (r < 0)
                 return r;
         command = restore_program_command(&(RestoreCommand){ .program = program,
-                                                             .snapshot = snapshot,
+                                                             .snapshot = p->request.file,
                                                              .name = "proof",
                                                              .peer_url = PEER_URL,
                                                              .cluster = "proof=" PEER_URL,
@@ -170,6 +171,10 @@ static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
                 return -errno;
 
         r = throwaway_start(&p->child, exec_command, command, reterr);
+        if (r < 0)
+                return r;
+
+        r = backup_check(b, p->request.sha256, reterr);
         if (r < 0)
                 return r;
 
@@ -329,15 +334,13 @@ static int prove(Proof *p, ProofResult *result, Error **reterr) {
         r = enter_scratch(p, b->bytes, reterr);
         if (r < 0)
                 return r;
-        r = backup_check(b, p->request.sha256, reterr);
+
+        drop_etcd_variables();
+        r = restore_data(p, b, reterr);
         if (r < 0)
                 return r;
         result->sha256 = pool_strdup(&result->pool, b->sha256);
 
-        drop_etcd_variables();
-        r = restore_data(p, p->request.file, reterr);
-        if (r < 0)
-                return r;
         r = start_etcd(p, reterr);
         if (r < 0)
                 return r;

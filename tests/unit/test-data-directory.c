@@ -247,6 +247,10 @@ static void test_runs(void **state) {
 
 #define test(f) cmocka_unit_test_setup_teardown(f, make_dir, drop_dir)
 
+static int reject_input(void *userdata, Error **reterr) {
+        return -EBADMSG;
+}
+
 static void test_fill(void **state) {
         static const char script[] = "mkdir \"$2\" && printf made > \"$2/file\"";
         char *const program[] = { (char *) "/bin/sh", (char *) "-c", (char *) script, (char *) "sh", NULL };
@@ -276,13 +280,16 @@ static void test_fill(void **state) {
         expect(data, "content");
         assert_int_equal(remove_tree(data), 0);
         make(data, NULL);
-        assert_int_equal(data_fill_run(data, failing, geteuid(), getegid(), NULL), -EREMOTEIO);
+        assert_int_equal(data_fill_run(data, &(FillProgram){ failing, geteuid(), getegid() }, NULL), -EREMOTEIO);
         assert_int_equal(path_exists(staging), 0);
         make(staging, "half");
         data_fill_forget(data);
         assert_int_equal(path_exists(staging), 0);
         assert_int_equal(dir_is_empty(data), 1);
-        assert_int_equal(data_fill_run(data, program, geteuid(), getegid(), NULL), 0);
+        assert_int_equal(data_fill_run(data, &(FillProgram){ program, geteuid(), getegid(), reject_input }, NULL),
+                         -EBADMSG);
+        assert_int_equal(dir_is_empty(data), 1);
+        assert_int_equal(data_fill_run(data, &(FillProgram){ program, geteuid(), getegid() }, NULL), 0);
         assert_int_equal(stat(data, &after), 0);
         assert_int_equal(after.st_uid, geteuid());
         assert_int_equal(chdir("/"), 0);

@@ -34,7 +34,7 @@ static void move(const char *from, const char *to) {
 static int stage(const char *script) {
         char *const argv[] = { (char *) "/bin/sh", (char *) "-c", (char *) script, (char *) "sh", NULL };
 
-        return data_swap_stage(data, "tag", argv, getuid(), getgid(), NULL);
+        return data_swap_stage(data, "tag", &(FillProgram){ argv, getuid(), getgid() }, NULL);
 }
 
 static int setup(void **state) {

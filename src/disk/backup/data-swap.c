@@ -9,7 +9,6 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
-#include "disk/data-fill.h"
 
 #define MEMBER "member"
 #define RESTORED "restored"
@@ -94,7 +93,7 @@ static int open_restored(const Swap *s) {
         return fd < 0 ? -errno : fd;
 }
 
-int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid, Error **reterr) {
+int data_swap_stage(const char *path, const char *tag, const FillProgram *program, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         _cleanup_free_ char *restored = NULL;
         int r;
@@ -106,7 +105,7 @@ int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t 
                 return 0;
 
         restored = format("%s/" RESTORED, s.path);
-        return data_fill_run(restored, argv, uid, gid, reterr);
+        return data_fill_run(restored, program, reterr);
 }
 
 int data_swap_open_staged(const char *path, const char *tag, Error **reterr) {

@@ -14,11 +14,10 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "basic/error.h"
+#include "disk/data-fill.h"
 
 /* Runs a program as data_fill_run() does, while etcd may still run on the old data. */
-int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid,
-                    Error **reterr) _must_check_;
+int data_swap_stage(const char *path, const char *tag, const FillProgram *program, Error **reterr) _must_check_;
 /* Returns a descriptor of the staged data directory. */
 int data_swap_open_staged(const char *path, const char *tag, Error **reterr) _must_check_;
 

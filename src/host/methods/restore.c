@@ -4,6 +4,7 @@
  * actions. */
 
 #include <inttypes.h>
+#include <sys/stat.h>
 
 #include "basic/advice.h"
 #include "basic/config.h"
@@ -82,6 +83,27 @@ static int open_copy(const char *id, Backup **ret, Error **reterr) {
         return backup_open(copy.path, ret, reterr);
 }
 
+typedef struct Source {
+        const RestoreRequest *request;
+        Backup *backup;
+} Source;
+
+static int check_source(void *userdata, Error **reterr) {
+        const Source *s = userdata;
+        struct stat st;
+        int r;
+
+        /* Instead of sending the backup to its own host, the worker links the file that it has just checked. */
+        if (!s->request->copy && fstat(s->backup->fd, &st) >= 0 && st.st_nlink > 1)
+                return 0;
+
+        r = backup_check(s->backup, s->request->sha256 ?: "", reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the %s differs from the backup that was verified",
+                                   s->request->copy ? "copy" : "received file");
+        return 0;
+}
+
 static int stage_data(const Call *c, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir),
@@ -105,10 +127,6 @@ static int stage_data(const Call *c, Error **reterr) {
                 r = backup_open(delivered, &b, reterr);
         if (r < 0)
                 return r;
-        r = backup_check(b, c->request.restore.sha256 ?: "", reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "the %s differs from the backup that was verified",
-                                   c->request.restore.copy ? "copy" : "received file");
         r = make_command(c, b, &command, reterr);
         if (r < 0)
                 return r;
@@ -119,7 +137,14 @@ static int stage_data(const Call *c, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = data_swap_stage(p.path, tag, command, etcd.uid, c->admin.gid, &why);
+        const FillProgram program = {
+                .argv = command,
+                .uid = etcd.uid,
+                .gid = c->admin.gid,
+                .check = check_source,
+                .userdata = &(Source){ &c->request.restore, b },
+        };
+        r = data_swap_stage(p.path, tag, &program, &why);
         if (r < 0)
                 return fail(reterr, r, "%s", CAUSE(why, r),
                             advise("For details, run", "journalctl -u " METHOD_UNIT, c->job, c->step, c->method));
