@@ -388,6 +388,15 @@ static int remove_entries(int fd, char ret[static NAME_MAX + 1]) {
         return -errno;
 }
 
+/* A sandbox may forbid fchown() even if it would change nothing. */
+static int make_directory_private(int fd) {
+        struct stat st;
+
+        if (fstat(fd, &st) < 0 || (st.st_uid != geteuid() && fchown(fd, geteuid(), (gid_t) -1) < 0))
+                return -errno;
+        return fchmod(fd, 0700) < 0 ? -errno : 0;
+}
+
 /* Without recursion, so that no depth is too much. Each directory is made ours alone first: nobody adds to it while it
  * is emptied, or moves what is in it. */
 static int remove_children(int *fd) {
@@ -396,10 +405,11 @@ static int remove_children(int *fd) {
         int r;
 
         do {
-                if (fchown(*fd, geteuid(), (gid_t) -1) < 0 || fchmod(*fd, 0700) < 0)
-                        r = -errno;
-                else
-                        r = remove_entries(*fd, name);
+                r = make_directory_private(*fd);
+                if (r < 0)
+                        break;
+
+                r = remove_entries(*fd, name);
                 if (r > 0)
                         r = descend(&above, fd, name);
                 else if (r == 0 && above.n > 0)
