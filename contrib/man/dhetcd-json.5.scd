@@ -59,9 +59,9 @@ For a job of another host, only the fields that this host knows are present.
 *reason*, *text_prefix*?
 	The cause of a failure as the job log has it, and the warning with which *text* starts.
 
-*cancel*, *spare_installer*?, *recover*, *without*?
-	Whether a cancellation was requested, and one that spares the installer; whether a retry is pending, and without which
-	host.
+*cancel*, *spare_installer*?, *stopped*?, *recover*, *without*?
+	Whether a cancellation was requested, and one that spares the installer; whether the unit or command was stopped;
+	whether a retry is pending, and without which host.
 
 *revert*, *why_revert*?, *own_end*?, *rollbacks*[]?
 	After *dhetcd rollback*, *state*, *text* and *ended_usec* describe the rollback unless it was refused, and *own_end* has

@@ -361,10 +361,10 @@ the summary mentions the hosts and processes that dhetcd could not check.
 
 # SIGNALS
 
-SIGTERM or SIGINT cancels the job that the command has started, like *dhetcd cancel*. *That terminates a running
-installer, so Deephaven may stay down.* On a terminal, the first Ctrl-C only prints a hint, the second cancels the
-job, and the third exits. With *watch*, *rollback* and *recover*, and during a shutdown, a signal ends only the
-command. In a script that may be terminated, therefore use *--no-block* and *watch*.
+SIGTERM or SIGINT cancels the job that the command has started, but never terminates the installer; see STOPPING in
+*dhetcd-add@.service*(8). If the job continues, only the command ends. On a terminal, the first Ctrl-C prints a hint,
+the second cancels the job, and the third exits. With *watch*, *rollback* and *recover*, and during a shutdown, a
+signal ends only the command.
 
 # EXIT STATUS
 

@@ -14,7 +14,6 @@
 #include "guidance/next-steps-text.h"
 #include "job-text.h"
 #include "journal-follow.h"
-#include "kinds/kinds.h"
 #include "live.h"
 #include "protocol/status-text.h"
 #include "systemd/host-state.h"
@@ -44,15 +43,14 @@ typedef struct Follow {
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
         bool silence_reported, stop_error_reported;
-        bool runs_installer; /* the job's record has shown that */
-        bool cancel_sent;
         bool terminated; /* this process has received SIGTERM, and is waiting for the job to end */
-        bool stopping;   /* systemd is stopping the unit of this process */
+        bool stopping;   /* a signal has told this process to stop the job */
         bool any_line;   /* the journal can be read */
         bool end_shown;  /* the newest line of the journal was the job's end */
         sigset_t mask;   /* the signal mask before the job was followed */
         unsigned interrupts;
         unsigned installer_step; /* the number of the last step with output of the installer, or 0 */
+        int stop_signal;         /* the last signal that has asked to stop the job, or 0 */
         int signal;              /* the signal that ended the following early, or 0 */
 } Follow;
 
@@ -310,7 +308,6 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         if (job_record_read(v, &job, NULL) < 0 || !job.state || !job.text)
                 return 0;
 
-        f->runs_installer = job_runs_installer(job.order.kind);
         on_state(f, job.state, job.text);
         return 0;
 }
@@ -329,27 +326,40 @@ static int connect_bus(Follow *f) {
 }
 
 static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
+        const sd_bus_error *error = sd_bus_message_get_error(reply);
+        _cleanup_free_ char *text = NULL;
         Follow *f = userdata;
         int continues;
 
         f->cancel_slot = sd_bus_slot_unref(f->cancel_slot);
-        if (sd_bus_message_is_method_error(reply, NULL) && !f->stop_error_reported) {
+        if (error && !f->stop_error_reported) {
                 f->stop_error_reported = true;
-                say_error("Job %s could not be canceled yet: %s", f->job,
-                          SHORT(sd_bus_message_get_error(reply)->message ?: "no answer"),
+                say_error("Job %s could not be canceled yet: %s", f->job, SHORT(error->message ?: "no answer"),
                           advise("To cancel it yourself", "dhetcd cancel %s", f->job));
         }
+
+        /* Each further request of a person could ask for a password again. */
+        if (!args.unit && (!error || sd_bus_error_get_errno(error) == EACCES))
+                f->stopping = false;
         if (sd_bus_message_read_basic(reply, 'b', &continues) <= 0 || !continues)
                 return 0;
 
-        (void) sd_notifyf(
-                0,
-                "STATUS=" JOB_CONTINUES_PREFIX(
-                        "%s") ", because Deephaven could stay down if the "
-                              "installer does not finish. To terminate a running installer anyway: dhetcd cancel %s",
-                f->job, f->job);
-        f->signal = SIGTERM;
+        text = format(JOB_CONTINUES_PREFIX("%s") JOB_CONTINUES_REASON, f->job, f->job);
+        if (args.unit)
+                (void) sd_notifyf(0, "STATUS=%s", text);
+        else
+                fprintf(stderr, "%s\n", text);
+
+        f->signal = f->stop_signal;
         return sd_event_exit(f->event, 0);
+}
+
+static void send_stop(Follow *f) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+
+        if (client_new_call(f->bus, "StopJob", &call) == EXIT_DONE &&
+            sd_bus_message_append_basic(call, 's', f->job) >= 0)
+                (void) sd_bus_call_async(f->bus, &f->cancel_slot, call, on_stop_answer, f, 0);
 }
 
 /* Asks the daemon for the job's state. The call starts a daemon that has exited. A failed call is repeated at the next
@@ -366,8 +376,7 @@ static void poll_job(Follow *f) {
 
         /* The request is repeated, because the daemon may have been down, and its answer can change. */
         if (f->stopping && !f->cancel_slot)
-                (void) sd_bus_call_method_async(f->bus, &f->cancel_slot, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER,
-                                                "StopJob", on_stop_answer, f, "s", f->job);
+                send_stop(f);
         (void) sd_bus_call_method_async(f->bus, &f->ask_slot, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "GetJob",
                                         on_job, f, "s", f->job);
 }
@@ -409,43 +418,16 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
 
 /* --- signals --- */
 
-static int on_canceled(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
-        const sd_bus_error *error = sd_bus_message_get_error(reply);
-        Follow *f = userdata;
+/* A signal means what "systemctl stop" means, so it never terminates the installer. */
+static void stop_job(Follow *f, int signal) {
+        if (args.unit)
+                (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
+        else if (!args.canceled) /* Programs such as timeout(1) repeat their signal. */
+                fprintf(stderr, "Canceling job %s.\n", f->job);
 
-        if (!error)
-                return 0;
-
-        f->cancel_sent = false;
-        (void) client_error(error);
-        return 0;
-}
-
-static const char *cancel_warning(bool runs_installer) {
-        return runs_installer ? ". Canceling terminates a running installer, and Deephaven may then stay down" : "";
-}
-
-/* Sends at most one request. Programs such as timeout(1) repeat their signal, and a second request may leave Deephaven
- * down. */
-static void cancel(Follow *f) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
-        int r = -ENOTCONN;
-
-        if (f->cancel_sent)
-                return;
-
-        args.canceled = true;
-        if (f->bus && client_new_call(f->bus, "CancelJob", &call) == EXIT_DONE) {
-                r = sd_bus_message_append_basic(call, 's', f->job);
-                if (r >= 0)
-                        r = sd_bus_call_async(f->bus, &f->cancel_slot, call, on_canceled, f, 0);
-        }
-        f->cancel_sent = r >= 0;
-        if (r < 0)
-                say_error("Job %s could not be canceled (%s)", f->job, strerror(-r),
-                          advise("Run", "dhetcd cancel %s", f->job));
-        else
-                fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
+        args.canceled = f->stopping = true;
+        f->stop_signal = signal;
+        poll_job(f);
 }
 
 static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si, void *userdata) {
@@ -455,12 +437,6 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
         f->terminated = f->terminated || si->ssi_signo == SIGTERM;
         if (f->terminated && job_host_goes_down())
                 return leave_to_next_boot(f);
-        if (args.unit && f->mode == FOLLOW_OWN) {
-                args.canceled = f->stopping = true;
-                (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
-                poll_job(f);
-                return 0;
-        }
         f->interrupts++;
         f->drawn = 0; /* the live view stays on the screen, above the next message */
         if (f->mode != FOLLOW_OWN || (asks_first && f->interrupts > 2)) {
@@ -470,11 +446,10 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
                 return sd_event_exit(f->event, 0);
         }
         if (asks_first && f->interrupts == 1)
-                say_note("\nJob %s continues even if this terminal is closed%s", f->job,
-                         cancel_warning(f->runs_installer),
-                         advise("Press ^C again to cancel it, or run", "dhetcd cancel %s", f->job));
+                say_note("\nJob %s continues even if this terminal is closed", f->job,
+                         advise_text("Press ^C again to cancel it"));
         else
-                cancel(f);
+                stop_job(f, (int) si->ssi_signo);
         return 0;
 }
 
@@ -587,7 +562,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
 }
 
 /* Sends a call that returns a job, and follows the job. With --no-block, only prints its ID. */
-static int follow_call(sd_bus *bus, sd_bus_message *call, const char *kind, uint64_t since) {
+static int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
         _cleanup_free_ char *job = NULL;
         int k = client_call_string(bus, call, &job);
 
@@ -600,8 +575,8 @@ static int follow_call(sd_bus *bus, sd_bus_message *call, const char *kind, uint
                 return EXIT_DONE;
         }
         if (!args.quiet && args.json == JSON_OFF && !args.unit)
-                say_note("Job %s continues if the terminal is closed, but SIGTERM or %s cancels it%s", job,
-                         isatty(STDIN_FILENO) ? "a second ^C" : "SIGINT", cancel_warning(job_runs_installer(kind)),
+                say_note("Job %s continues if the terminal is closed, but SIGTERM or %s cancels it", job,
+                         isatty(STDIN_FILENO) ? "a second ^C" : "SIGINT",
                          advise("To follow it from another terminal", "dhetcd watch %s", job));
         return follow_job(job, since, FOLLOW_OWN);
 }
@@ -623,5 +598,5 @@ int start_job(sd_bus *bus, const char *kind, char **nodes) {
 
         if (args.unit) /* A stop must not terminate this process between the request and follow_job(). */
                 follow_block_signals(NULL);
-        return follow_call(bus, call, kind, since);
+        return follow_call(bus, call, since);
 }

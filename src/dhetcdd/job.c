@@ -168,6 +168,7 @@ JobRecord job_to_record(const Job *j) {
                 .text_prefix = job_state_is_open(j->state) ? NULL : j->text_prefix,
                 .cancel = j->cancel,
                 .spare_installer = j->spare_installer,
+                .stopped = j->stopped,
                 .taken_over_from = j->taken_over_from,
                 .revert = j->revert,
                 .why_revert = j->why_revert,
@@ -222,6 +223,7 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         j->ended_usec = record->ended_usec;
         j->cancel = record->cancel;
         j->spare_installer = record->spare_installer;
+        j->stopped = record->stopped;
         j->revert = record->revert;
         j->recover = record->recover;
         j->options = job_options_copy(&order->options);

@@ -44,6 +44,7 @@ typedef struct Job {
         char *text_prefix;    /* as in JobRecord */
         bool cancel;          /* asked to go back; survives a restart of the daemon */
         bool spare_installer; /* as in JobRecord */
+        bool stopped;         /* as in JobRecord */
         bool revert;          /* succeeded, and being rolled back; survives too */
         char *why_revert;
 

@@ -26,12 +26,6 @@ const JobKind *job_kind_with_installer(const JobKind *kind) {
         return kind;
 }
 
-bool job_runs_installer(const char *kind) {
-        const JobKind *found = job_kind_from_string(kind);
-
-        return found && found->runs_installer;
-}
-
 bool job_outcome_precedes_installer(const char *kind, const char *outcome) {
         const JobKind *found = job_kind_from_string(kind);
 

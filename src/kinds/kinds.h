@@ -16,9 +16,6 @@ const JobKind *job_kind_from_string(const char *name);
 /* Returns the job type that the verb of `kind` requests if --installer-dir= is given. That may be `kind` itself. */
 const JobKind *job_kind_with_installer(const JobKind *kind);
 
-/* Returns JobKind.runs_installer, or false for an unknown name. */
-bool job_runs_installer(const char *kind);
-
 /* Returns whether an outcome in the history, or on a host other than the job's own, only means that the nodes were
  * added. The last installer run comes after the hosts are unlocked, and can still fail the job. */
 bool job_outcome_precedes_installer(const char *kind, const char *outcome);

@@ -92,6 +92,7 @@ typedef struct JobRecord {
         const char *text_prefix; /* the warning that was put before the result, with its separator; NULL up to 1.7.0 */
         bool cancel;
         bool spare_installer; /* the cancel request neither terminates the installer nor skips a run that is awaited */
+        bool stopped;         /* its unit or command was stopped, even if that has left the job running */
         const char *taken_over_from;
         bool revert;
         const char *why_revert;

@@ -9,6 +9,9 @@
 
 /* The status of a unit that was stopped while its job continues. */
 #define JOB_CONTINUES_PREFIX(id) "Job " id " continues"
+#define JOB_CONTINUES_REASON                                                                                           \
+        ", because Deephaven could stay down if the installer does not finish. To terminate a running installer "      \
+        "anyway: dhetcd cancel %s"
 
 /* A message about one step of a job. */
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "

@@ -10,6 +10,7 @@
 #include "dhetcdd/account-deephaven.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/job-steps.h"
+#include "protocol/status-text.h"
 #include "prune.h"
 #include "run.h"
 #include "schedules.h"
@@ -284,11 +285,14 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
         const StopFacts facts = read_stop_facts(d->store, j);
         StopEffect effect = job_stop_effect(j, &facts);
 
+        if (!j->stopped) {
+                j->stopped = true;
+                store_save_job(d->store, j);
+        }
+
         if (effect == STOP_LEAVES_JOB) {
                 log_event(EVENT_JOB_CONTINUES, LOG_WARNING, JOB_CONTEXT(j),
-                          "The unit was stopped, but job %s continues, because Deephaven could stay down if the "
-                          "installer does not finish. To terminate a running installer anyway: dhetcd cancel %s",
-                          j->id, j->id);
+                          "Its unit or command was stopped, but job %s continues" JOB_CONTINUES_REASON, j->id, j->id);
                 return true;
         }
 

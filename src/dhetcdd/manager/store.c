@@ -41,7 +41,7 @@ static void update_metrics(const JobStore *s, const Job *changed) {
 static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
 
 /* A failure is logged once, however often it repeats. */
-static void save_job(JobStore *s, Job *j) {
+void store_save_job(JobStore *s, Job *j) {
         _cleanup_free_ Error *error = NULL;
         int r = job_save(j, s->dir, &error);
 
@@ -61,7 +61,7 @@ static int on_again(sd_event_source *source, uint64_t usec, void *userdata) {
         s->save_source = sd_event_source_unref(s->save_source);
         for (size_t i = 0; i < s->queue.n; i++)
                 if (s->queue.jobs[i]->unsaved)
-                        save_job(s, s->queue.jobs[i]);
+                        store_save_job(s, s->queue.jobs[i]);
         return 0;
 }
 
@@ -72,7 +72,7 @@ void store_set_job(JobStore *s, Job *j, JobState state, const char *text) {
                 return;
         j->state = state;
         job_set_text(j, text);
-        save_job(s, j);
+        store_save_job(s, j);
         store_report_job(s, j);
         if (moved)
                 emit_running_job(s);

@@ -30,6 +30,7 @@ static inline bool store_has_bus(const JobStore *s) {
 /* Has the queue run in the next turn of the event loop, and so never inside a method call. */
 void store_wake(JobStore *s);
 
+void store_save_job(JobStore *s, Job *j);
 void store_set_job(JobStore *s, Job *j, JobState state, const char *text);
 void store_show_job(JobStore *s, Job *j, const char *text); /* what its worker does; in memory alone */
 void store_report_job(JobStore *s, const Job *j);           /* the signal and the metrics */

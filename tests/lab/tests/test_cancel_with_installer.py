@@ -45,15 +45,8 @@ class DeephavenWaitsForLastRun(HeldJob):
         self.assertEqual(self.judge(ended).down, set())
 
     def test_only_a_second_cancel_prevents_it(self):
-        """The first cancel comes from signals to the command, which count once."""
-        self.wait_at("forward.finish.applied")
-        self.lab.exec("dh1", ["systemd-run", "--unit=script", "dhetcd", "grow", AT, *NEW])
-        self.wait("the nodes have joined", self.is_reached, 400)
-        job = self.newest_job()["job"]
-        for signal in ("TERM", "TERM", "INT"):
-            self.systemctl("kill", f"--signal={signal}", "script")
-            time.sleep(1)
-        self.wait("the cancel is recorded", lambda: self.job(job)["cancel"], 30)
+        job = self.start_command_and_hold("forward.finish.applied", "grow", *NEW)
+        self.said("cancel", job)
         self.assertTrue(self.job(job)["spare_installer"])
 
         self.said("cancel", job)
@@ -63,6 +56,23 @@ class DeephavenWaitsForLastRun(HeldJob):
         self.assertEqual((ended["state"], self.lab.installer_runs()), ("failed", 1))
         self.assertIn(("dh1", "configuration_server"), self.judge(ended).down)
         self.assert_voters(3)
+
+
+class SignalToCommand(HeldJob):
+    seconds = 110
+
+    def test_the_installer_finishes(self):
+        self.lab.make_ready()
+        self.lab.break_script("dh1", "master_install", "slow-15")
+        self.lab.exec("dh1", ["systemd-run", "--unit=script", "dhetcd", "grow", "--quiet", AT, *NEW])
+        self.wait_for_process("[m]aster_install.sh")
+        self.systemctl("kill", "--signal=TERM", "script")
+        self.wait("the command ends", lambda: self.systemctl("is-active", "script").returncode != 0, 30)
+        self.assertEqual(self.systemctl("show", "-P", "ExecMainStatus", "script").stdout.strip(), "143")
+
+        job = self.ended()
+        self.assertEqual((job["state"], job["stopped"], self.judge(job).down), ("succeeded", True, set()))
+        self.assertIn(f"Job {job['job']} continues", self.lab.journal("dh1", "-o", "cat", "-u", "script"))
 
 
 class DeephavenIsRunning(HeldJob):
