@@ -50,8 +50,8 @@ After the last promotion
 	Otherwise it is skipped, so that Deephaven keeps running, and the job fails with the command to run later.
 
 During a shutdown
-	A running installer is terminated. The job is completed or rolled back after the next boot, and then
-	starts the services.
+	A running installer is terminated. After the next boot, the job is completed or rolled back, starts the
+	services, and may be repeated; see _guarantees.md_.
 
 A scheduled run belongs to *dhetcd-scheduled@*_ADDRESS_*.service*, with the first node of the schedule. Use that
 unit for *systemctl status*, *systemctl stop* and *OnFailure=*. Stopping *dhetcd-add@* stops it too, but does not
@@ -87,7 +87,7 @@ It is removed when its job starts, unless you pass *--retry*. It runs the instal
 *--installer-dir=*, and only with the settings that it showed; see "Pending changes" in *dhetcd-install*(1).
 
 With *--until=*, a late job runs while the window is open. Without it, a job starts at most one minute late.
-During the first 5 minutes after a boot, the job waits for its checks to pass.
+Shortly after a boot, the job waits up to 5 minutes for its checks to pass.
 
 A run that cannot start in time, or whose timer was stopped or changed, is _missed_. *dhetcd-schedules.service*
 detects this within 5 minutes, and records a refused job. The doctor reports _schedule-missed_ until you remove or

@@ -63,6 +63,9 @@ For a job of another host, only the fields that this host knows are present.
 	Whether a cancellation was requested, and one that spares the installer; whether the unit or command was stopped;
 	whether a retry is pending, and without which host.
 
+*repeated_by*?, *not_repeated*?
+	The job that repeats this interrupted one, or why none does. The second job names the first in *options.repeats*.
+
 *revert*, *why_revert*?, *own_end*?, *rollbacks*[]?
 	After *dhetcd rollback*, *state*, *text* and *ended_usec* describe the rollback unless it was refused, and *own_end* has
 	those of the job. Each of the last 20 requests has them too, with *requested_by*, *force* and *queued_usec*.

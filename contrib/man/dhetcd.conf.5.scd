@@ -162,7 +162,7 @@ These settings widen the sandbox that *dhetcd-site*(7) describes.
 	How long one installer run may take before it is terminated. Default: 10800.
 
 *RepeatAfterOutage=*
-	Repeat an installer run that an outage has ended; see _guarantees.md_. Default: yes.
+	Repeat an installer run that an outage has ended, and an interrupted job that runs the installer; see _guarantees.md_. Default: yes.
 
 # [METRICS]
 

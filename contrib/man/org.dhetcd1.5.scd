@@ -129,7 +129,8 @@ The others are:
 *reason* (s)
 	For "backup": "nightly" or "export".
 
-In a job's record, the daemon may add *deadline* (the end of the window), *scheduled-for*, *missed*, *idle* (a timer had
+In a job's record, the daemon may add *deadline* (the end of the window), *scheduled-for*, *repeats*, *after-boot*,
+*missed*, *idle* (a timer had
 nothing to do), *incomplete* (another unit of the job failed) and *overrides-restart*.
 
 # THE HOST INTERFACE

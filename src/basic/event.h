@@ -70,6 +70,7 @@
         X(JOB_SCHEDULED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33")                                                           \
         X(JOB_UNSCHEDULED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34")                                                         \
         X(JOB_MISSED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35")                                                              \
+        X(JOB_REPEATED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b20")                                                            \
         X(JOB_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36")                                                              \
         X(REHEARSAL_PROBLEM, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90")                                                       \
         X(REHEARSAL_UNTRIED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91")                                                       \

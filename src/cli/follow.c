@@ -40,6 +40,7 @@ typedef struct Follow {
         size_t drawn;        /* how many lines of the live view are on the screen */
         char *text;          /* the job's text, as last reported */
         char *end;           /* the job's final state; NULL until the job has ended */
+        char *repeated_by;   /* the job to follow next, or NULL */
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
         bool silence_reported, stop_error_reported;
@@ -47,10 +48,9 @@ typedef struct Follow {
         bool stopping;   /* a signal has told this process to stop the job */
         bool any_line;   /* the journal can be read */
         bool end_shown;  /* the newest line of the journal was the job's end */
-        sigset_t mask;   /* the signal mask before the job was followed */
         unsigned interrupts;
         unsigned installer_step; /* the number of the last step with output of the installer, or 0 */
-        int stop_signal;         /* the last signal that has asked to stop the job, or 0 */
+        int stop_signal;         /* the last signal that has asked to stop the job */
         int signal;              /* the signal that ended the following early, or 0 */
 } Follow;
 
@@ -69,8 +69,8 @@ static void follow_done(Follow *f) {
         sd_event_unref(f->event);
         free(f->text);
         free(f->end);
+        free(f->repeated_by);
         free(f->account);
-        (void) sigprocmask(SIG_SETMASK, &f->mask, NULL);
 }
 
 static bool shows_lines(void) {
@@ -252,6 +252,8 @@ static void on_state(Follow *f, const char *state, const char *text) {
                 (void) sd_event_source_set_time(f->tick, now_boot());
 }
 
+static void poll_job(Follow *f);
+
 static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
         const char *job, *state, *text;
         Follow *f = userdata;
@@ -259,8 +261,16 @@ static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *
         if (!signal_is_authentic(signal))
                 return 0;
 
-        if (sd_bus_message_read(signal, "sss", &job, &state, &text) >= 0 && streq(job, f->job))
+        if (sd_bus_message_read(signal, "sss", &job, &state, &text) < 0 || !streq(job, f->job))
+                return 0;
+
+        /* Only the job's record tells whether a failed job is repeated. */
+        if (state_exit_code(state) <= EXIT_DONE)
                 on_state(f, state, text);
+        else if (f->ask_slot)
+                f->ask_at = 0;
+        else
+                poll_job(f);
         return 0;
 }
 
@@ -308,6 +318,8 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         if (job_record_read(v, &job, NULL) < 0 || !job.state || !job.text)
                 return 0;
 
+        if (!f->end && f->mode != FOLLOW_SILENT && job.n_rollbacks == 0)
+                f->repeated_by = copy_or_null(job.repeated_by);
         on_state(f, job.state, job.text);
         return 0;
 }
@@ -510,7 +522,7 @@ static int print_end(Follow *f) {
                 args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : (f->end_shown && !ends_with_summary()) || args.quiet;
         json_t *v = NULL;
 
-        if (silent && !args.unit)
+        if ((silent && !args.unit) || (f->repeated_by && (args.unit || args.json != JSON_OFF)))
                 return state_exit_code(f->end);
 
         /* The loop has closed its connection at its end. */
@@ -531,12 +543,16 @@ static int print_end(Follow *f) {
         return state_exit_code(f->end);
 }
 
-int follow_job(const char *job, uint64_t since, FollowMode mode) {
+/* Returns the exit code. If the job is repeated, *ret_next is the ID of the second job. */
+static int follow_one_job(const char *job, uint64_t since, FollowMode mode, char **ret_next) {
         _cleanup_(follow_done)
                 Follow f = { .job = job, .mode = mode, .answered_at = now_boot(), .printed_at = now_boot() };
         int r;
 
-        follow_block_signals(&f.mask);
+        /* A stop may not have reached the daemon while the first job was open. */
+        f.stopping = mode == FOLLOW_OWN && args.canceled;
+        f.stop_signal = SIGTERM;
+
         r = sd_event_new(&f.event);
         if (r >= 0)
                 r = add_signals(&f);
@@ -558,7 +574,23 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
                 return EXIT_SIGNAL + f.signal;
         if (r < 0 || !f.end)
                 return EXIT_FAILED;
+
+        *ret_next = copy_or_null(f.repeated_by);
         return print_end(&f);
+}
+
+int follow_job(const char *job, uint64_t since, FollowMode mode) {
+        _cleanup_free_ char *second = NULL, *third = NULL;
+        sigset_t mask;
+        int k;
+
+        follow_block_signals(&mask);
+        k = follow_one_job(job, since, mode, &second);
+        if (second)
+                k = follow_one_job(second, since, mode, &third);
+
+        (void) sigprocmask(SIG_SETMASK, &mask, NULL);
+        return k;
 }
 
 /* Sends a call that returns a job, and follows the job. With --no-block, only prints its ID. */

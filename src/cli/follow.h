@@ -14,7 +14,8 @@ typedef enum FollowMode {
         FOLLOW_SILENT, /* the same; with --json the caller reports its end */
 } FollowMode;
 
-/* Follows a job, showing its lines from `since` (CLOCK_REALTIME) on. Returns the exit code for its outcome. */
+/* Follows a job, showing its lines from `since` (CLOCK_REALTIME) on. Returns the exit code for its outcome, or
+ * for that of the job that repeats it. */
 int follow_job(const char *job, uint64_t since, FollowMode mode);
 
 /* Blocks SIGINT and SIGTERM until follow_job() handles them. Call it before requesting a job that they should

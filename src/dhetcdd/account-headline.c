@@ -85,6 +85,9 @@ void account_add_headline(JobView *view) {
 
         if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
+        else if (view->record.repeated_by && !view->record.revert)
+                view->headline =
+                        pool_format(&view->pool, "Job %s was interrupted, and is being repeated (%s)", id, request);
         else if (view->notes.tolerance && view->notes.tolerance->voters > 1 && view->notes.tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);

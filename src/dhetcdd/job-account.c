@@ -156,6 +156,37 @@ static void add_task(JobView *view, const char *label, const Hint *task) {
                 job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
+/* While a second job is under way, the operator has to deal only with stopped services. */
+static void keep_service_steps(JobView *view) {
+        Hint *kept = pool_calloc(&view->pool, view->n_next_steps, sizeof(Hint));
+        size_t n = 0;
+
+        FOREACH_ITEM (task, view, next_steps)
+                if (streq(task->id, "start-services") || streq(task->id, "check-services"))
+                        kept[n++] = *task;
+
+        view->next_steps = kept;
+        view->n_next_steps = n;
+        view->n_give_up_steps = 0;
+}
+
+static void add_repetition(JobView *view) {
+        const JobRecord *record = &view->record;
+
+        if (record->order.options.repeats)
+                job_view_add_line(view, "Repeats", "job %s, which was interrupted", record->order.options.repeats);
+        if (record->not_repeated)
+                job_view_add_line(view, "Not repeated", "%s", record->not_repeated);
+        if (!record->repeated_by || record->revert)
+                return;
+
+        const char *risk = ", and may stop Deephaven. To cancel it, even if that terminates the installer";
+        _cleanup_free_ char *command = format("dhetcd cancel %s", record->repeated_by);
+
+        job_view_add_command(view, "Repeated", command, "job %s carries on%s: %s", record->repeated_by,
+                             record->order.options.installer_dir ? risk : ". To cancel it", command);
+}
+
 static void add_causes(JobView *view) {
         _cleanup_strv_ char **causes = NULL;
 
@@ -201,6 +232,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         account_add_warnings(view);
         add_cause(view);
         account_add_headline(view);
+        add_repetition(view);
         account_add_rehearsal(view);
         account_add_preview(view);
         account_add_deephaven(view);
@@ -221,5 +253,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         if (view->notes.unfinished_installation)
                 account_add_installation(view);
         RET_GATHER(r, account_add_steps(view, has_own_hints ? view->record.problem : NULL));
+        if (view->record.repeated_by && !view->record.revert)
+                keep_service_steps(view);
         return r;
 }

@@ -34,7 +34,8 @@ int job_check_idle(const JobQueue *q, Error **reterr) {
         const Job *ahead = job_queue_next(q);
         _cleanup_free_ char *what = NULL;
 
-        if (!ahead)
+        /* A repetition that gives way to a request does not block that request. */
+        if (!ahead || (ahead->options.repeats && ahead->not_repeated && job_queue_open(q) == 1))
                 return 0;
 
         what = job_phrase(ahead->kind->doing, ahead->nodes);

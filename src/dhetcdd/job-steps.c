@@ -101,24 +101,8 @@ void job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *re
         view->n_steps += added.n_steps;
 }
 
-static const json_t *find_note(const void *notes, const char *key) {
-        return json_object_get(notes, key);
-}
-
 void job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
-        json_t *notes;
-
-        *ret = (JobNotes){};
-        if (!records)
-                return;
-
-        notes = pool_take_json(pool, json_object());
-
-        FOREACH_ITEM (record, records, items)
-                if (record->type == TXN_RECORD_NOTE && record->key)
-                        json_object_set(notes, record->key, (json_t *) record->value ?: json_null());
-
-        record_read_members(job_notes_type(), find_note, notes, pool, ret);
+        txn_read_notes(records, job_notes_type(), pool, ret);
 }
 
 bool job_is_partial(const JobKind *kind, const TxnRecords *records) {

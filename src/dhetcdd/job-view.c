@@ -55,6 +55,15 @@ static void add_hosts(JobView *view, const Job *j, const char *jobs_dir) {
         view->cluster_id = roster.cluster_id;
 }
 
+/* A repetition that has changed nothing leaves the operator with the steps of the interrupted job. */
+static void inherit_steps(JobView *view, const Job *j, const char *jobs_dir) {
+        JobNotes first;
+
+        txn_load_notes(jobs_dir, j->options.repeats, job_notes_type(), &view->pool, &first);
+        view->notes.steps = first.steps;
+        view->notes.unfinished_installation = first.unfinished_installation;
+}
+
 void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
@@ -79,6 +88,8 @@ void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->canceled = j->cancel && !txn_records_have_failure(records);
         ret->cnf_restored = ret->notes.undone_step;
         ret->installer_ran = ret->notes.installer_began_usec > 0;
+        if (j->options.repeats && r >= 0 && (state == TXN_EMPTY || state == TXN_REFUSED))
+                inherit_steps(ret, j, jobs_dir);
         if (ret->notes.steps) {
                 ret->next_steps = ret->notes.steps->next;
                 ret->n_next_steps = ret->notes.steps->n_next;

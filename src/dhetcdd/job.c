@@ -31,6 +31,8 @@ Job *job_free(Job *j) {
         free(j->user);
         free(j->text);
         free(j->text_prefix);
+        free(j->repeated_by);
+        free(j->not_repeated);
         free(j->taken_over_from);
         free(j->why_revert);
         free(j->stuck_text);
@@ -169,6 +171,8 @@ JobRecord job_to_record(const Job *j) {
                 .cancel = j->cancel,
                 .spare_installer = j->spare_installer,
                 .stopped = j->stopped,
+                .repeated_by = j->repeated_by,
+                .not_repeated = j->not_repeated,
                 .taken_over_from = j->taken_over_from,
                 .revert = j->revert,
                 .why_revert = j->why_revert,
@@ -229,6 +233,8 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         j->options = job_options_copy(&order->options);
         job_set_text(j, record->text ?: "");
         j->user = copy_or_null(order->user);
+        j->repeated_by = copy_or_null(record->repeated_by);
+        j->not_repeated = copy_or_null(record->not_repeated);
         j->taken_over_from = copy_or_null(record->taken_over_from);
         j->without = copy_or_null(record->without);
         j->why_revert = copy_or_null(record->why_revert);

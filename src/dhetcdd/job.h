@@ -48,7 +48,8 @@ typedef struct Job {
         bool revert;          /* succeeded, and being rolled back; survives too */
         char *why_revert;
 
-        char *taken_over_from; /* the address of its own host, where this is another one; else NULL */
+        char *repeated_by, *not_repeated; /* as in JobRecord */
+        char *taken_over_from;            /* the address of its own host, where this is another one; else NULL */
 
         bool recover;             /* asked to recover what is stuck; survives, too */
         char *without;            /* … leaving out this host; NULL: none */

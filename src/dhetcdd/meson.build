@@ -11,6 +11,7 @@ dhetcdd_sources = files(
   'job-account.c',
   'job-policy.c',
   'job-queue.c',
+  'job-repetition.c',
   'job-steps.c',
   'job-view.c',
   'job.c',

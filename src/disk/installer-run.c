@@ -27,7 +27,7 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(ended_usec, .empty = EMPTY_OMIT));
 /* clang-format on */
 
-static char *stamp_installed(void) {
+char *installed_cnf_stamp(void) {
         struct stat st = {};
 
         (void) stat(CNF_INSTALLED, &st);
@@ -36,7 +36,7 @@ static char *stamp_installed(void) {
 }
 
 int installer_run_note(const InstallerRun *run, Error **reterr) {
-        _cleanup_free_ char *stamp = stamp_installed();
+        _cleanup_free_ char *stamp = installed_cnf_stamp();
         _cleanup_(history_done) History history = {};
         InstallerRun record = *run;
 
@@ -81,7 +81,7 @@ bool file_is_newer(const char *path, const char *other) {
 }
 
 bool installer_run_find(InstallerRun *ret) {
-        _cleanup_free_ char *stamp = stamp_installed();
+        _cleanup_free_ char *stamp = installed_cnf_stamp();
 
         if (installer_run_load(INSTALLER_RUN_PATH, ret, NULL) < 0 || !job_id_is_valid(ret->job) || ret->only_prepared)
                 return false;

@@ -38,5 +38,8 @@ int installer_run_forget(Error **reterr) _must_check_;
  * its owner or mode is no write. Any record is returned, and the caller frees it. */
 bool installer_run_find(InstallerRun *ret);
 
+/* Returns a text that changes whenever the installed cluster.cnf is written. Caller frees. */
+char *installed_cnf_stamp(void);
+
 /* Returns whether the first file was modified no earlier than the second, or only the first exists. */
 bool file_is_newer(const char *path, const char *other);

@@ -19,15 +19,55 @@
 #include "resolve.h"
 #include "systemd/admin-timers.h"
 #include "systemd/host-state.h"
+#include "window.h"
 
 /* An examination listens on the new nodes' ports, so it must have ended when the job's own begins. */
 #define QUIET_USEC (3 * 60 * USEC_PER_SEC)
 #define AFTER_JOB_USEC (60 * USEC_PER_SEC) /* how long the examinations may delay the end of a job */
 
+#define BOOT_WAIT_MAX (5 * 60 * USEC_PER_SEC)
+#define BOOT_PAUSE (10 * USEC_PER_SEC)
+
 int preview_job(Work *w, Error **reterr) {
         assert(!w->transaction);
 
         return w->steps.steps[0]->apply(w, reterr);
+}
+
+/* ---- the wait after a boot ---- */
+
+/* Each preview starts afresh, so a host that was late for one of them does not use up the job's patience. */
+static int preview_own_job(Work *w, const char *dir, Error **reterr) {
+        const JobOrder order = {
+                .kind = w->request->kind->name, .nodes = w->request->named, .options = w->request->options, .uid = -1
+        };
+        _cleanup_(work_freep) Work *probe = NULL;
+        int r;
+
+        r = work_new_probe(&order, w->lookup, dir, w->cancel_fd, &probe, reterr);
+        if (r < 0)
+                return r;
+
+        probe->shows_plan = true;
+        return preview_job(probe, reterr);
+}
+
+void preview_await(Work *w, const char *dir) {
+        uint64_t half = window_left(w) / 2, until = now_boot() + (half < BOOT_WAIT_MAX ? half : BOOT_WAIT_MAX);
+
+        while (w->request->options.after_boot && now_boot() < until) {
+                _cleanup_free_ Error *why = NULL, *text = NULL;
+                int r;
+
+                r = preview_own_job(w, dir, &why);
+                if (r >= 0 || r == -ECANCELED)
+                        return;
+
+                text = error_new("the checks do not pass yet after the boot: %s", error_first_cause(why, r));
+                work_waits(w, until, text);
+                if (work_sleep(w, BOOT_PAUSE) < 0)
+                        return;
+        }
 }
 
 /* ---- schedules ---- */

@@ -27,6 +27,8 @@ static bool is_asked_to_end(const Work *w) {
 }
 
 uint64_t work_patience(const Work *w) {
+        const JobOptions *options = &w->request->options;
+
         if (!is_addition(w) || w->waited_in_vain)
                 return 0;
 
@@ -35,7 +37,7 @@ uint64_t work_patience(const Work *w) {
                 return 0;
 
         /* Nothing is lost if the opening checks refuse a job that somebody has just started. */
-        if (w->reporter.step_index <= 1 && !w->request->options.timer && !w->request->options.scheduled_for)
+        if (w->reporter.step_index <= 1 && !options->timer && !options->scheduled_for && !options->repeats)
                 return 0;
 
         return is_asked_to_end(w) ? 0 : FAULT_PATIENCE;

@@ -9,6 +9,7 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "forecast.h"
+#include "notes.h"
 
 uint64_t window_needed(Work *w, const char *step) {
         unsigned seconds = 0;
@@ -69,6 +70,16 @@ int window_arm(const Work *w) {
         if (timer_create(CLOCK_REALTIME, &event, &timer) < 0 || timer_settime(timer, TIMER_ABSTIME, &at, NULL) < 0)
                 return -errno;
         return 0;
+}
+
+void window_note_interruption(Work *w, const char *cause) {
+        if (w->request->options.deadline > 0 && job_adds_members(w->request->kind))
+                (void) (NOTE(w, job_notes, interrupted, cause, NULL) < 0);
+}
+
+int work_fail_given_up(const Work *w, Error **reterr) {
+        return fail(reterr, -ECANCELED, "the repetition of job %s was given up, because %s",
+                    w->request->options.repeats, w->given_up);
 }
 
 Error *window_canceled(const Work *w) {

@@ -20,5 +20,12 @@ int window_check(Work *w, const char *step, Error **reterr) _must_check_;
 /* Schedules SIGTERM for this process at the window's end, as if the operator canceled then. */
 int window_arm(const Work *w) _must_check_;
 
+/* Records what has interrupted the job, if it is of a type that is repeated within its window. `cause` is as in
+ * JobNotes.interrupted. */
+void window_note_interruption(Work *w, const char *cause);
+
+/* Returns -ECANCELED, with Work.given_up as the cause. */
+int work_fail_given_up(const Work *w, Error **reterr) _must_check_;
+
 /* Why the transaction was canceled, as a sentence that the caller frees; NULL where it was not the window's end. */
 Error *window_canceled(const Work *w);

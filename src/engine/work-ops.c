@@ -202,6 +202,10 @@ static void log_phase(Work *w, const TxnReport *report) {
 static void report(void *world, const TxnReport *report) {
         Work *w = world;
 
+        /* During a shutdown, a step may fail with any error, because the services that it needs are stopping too. */
+        if (report->phase == TXN_PHASE_FAILED && w->stop_fd >= 0 && host_goes_down())
+                window_note_interruption(w, INTERRUPTED_HOST);
+
         /* A preview stops the transaction by failing its examination, although no check has failed. */
         if (report->phase == TXN_PHASE_FAILED && NOTES(w, job_notes).preview)
                 return log_phase(w, &(TxnReport){ .phase = TXN_PHASE_DONE, .step = report->step });
@@ -247,6 +251,8 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
         /* The installer's steps consume the signal of a cancellation that they do not act on. */
         if (w->request->kind->runs_installer && work_is_canceled(w))
                 return -ECANCELED;
+        if (w->given_up)
+                return work_fail_given_up(w, reterr);
 
         r = window_check(world, step->name, reterr);
         return r < 0 ? r : 1;
@@ -274,6 +280,9 @@ static Error *canceled(void *world) {
 static int conclude(void *world, TxnState state, Error **reterr) {
         Work *w = world;
 
+        /* A second job could not start now. */
+        if (state != TXN_STUCK && NOTES(w, job_notes).interrupted && host_goes_down())
+                return fail(reterr, -ESHUTDOWN, "this host is shutting down; the job ends after the next boot");
         if (state == TXN_REFUSED)
                 return 0;
 

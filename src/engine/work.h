@@ -46,6 +46,7 @@ struct Work {
         int cancel_fd;         /* readable: the operator wants it back; -1: too late */
         int stop_fd;           /* the same, also after the point of no return; -1 in a recovery */
         bool stopped;          /* see work_is_stopped() */
+        const char *given_up;  /* why the repetition of an interrupted job ends before its next step; static */
         bool shows_plan;       /* the probe answers the bus method Plan, and is not part of the doctor */
 
         Reconnector *reconnector;     /* NULL for a probe */

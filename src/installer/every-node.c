@@ -14,6 +14,7 @@
 #include "inspect/installation.h"
 #include "may-run.h"
 #include "pending.h"
+#include "repetition.h"
 #include "state.h"
 
 #define DEFAULT_ADMIN_USER "irisadmin"
@@ -118,6 +119,10 @@ int install_note_processes_of(Work *w, const char *node, Error **reterr) {
 static int check_approval_and_obstacles(Work *w, const DeephavenFacts *facts, size_t n, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun earlier = {};
         int r;
+
+        r = repetition_check(w, facts, n, reterr);
+        if (r < 0)
+                return r;
 
         if (!facts || !deephaven_awaits_last_run(/* first_run_started= */ false, installation_is_unfinished(&earlier),
                                                  facts, n)) {

@@ -16,6 +16,7 @@
 #include "processes/conclude.h"
 #include "processes/hands-off.h"
 #include "protocol/probe.h"
+#include "repetition.h"
 #include "state.h"
 
 static void describe_job(const Work *w, View *v) {
@@ -39,6 +40,8 @@ static int explain_refusal(Work *w, const View *v, int error, Error **reterr) {
 }
 
 static int note_baseline(Work *w, Error **reterr) {
+        int r;
+
         /* The processes that the job has left stopped stay in its summary after "dhetcd rollback". */
         if (w->revert == REVERT_CHECKING)
                 return job_has_lost_processes(w) ? 0 : processes_note_roster(w, reterr);
@@ -46,7 +49,13 @@ static int note_baseline(Work *w, Error **reterr) {
         /* A job with the installer has queried the hosts in an earlier step. */
         if (w->request->kind->rehearses || NOTES(w, install_notes).deephaven_before)
                 return 0;
-        return processes_note_roster(w, reterr);
+
+        r = processes_note_roster(w, reterr);
+        if (r < 0)
+                return r;
+
+        return repetition_check(w, NOTES(w, install_notes).deephaven_before, NOTES(w, install_notes).n_deephaven_before,
+                                reterr);
 }
 
 static void describe_plan(const Work *w, PlanAnswer *answer) {
@@ -93,6 +102,11 @@ static int conclude(Work *w, TxnState state, Error **reterr) {
         return 0;
 }
 
+static void ending(Work *w, TxnState state, const Error *why, bool complete) {
+        left_to_do_report(w, state, why, complete);
+        repetition_note_recovery(w, state);
+}
+
 const Hooks installer_hooks = {
         .state_new = installer_state_new,
         .state_free = installer_state_free,
@@ -108,5 +122,5 @@ const Hooks installer_hooks = {
         .heed_interruption = services_heed_interruption,
         .while_waiting = start_services_early,
         .conclude = conclude,
-        .ending = left_to_do_report,
+        .ending = ending,
 };

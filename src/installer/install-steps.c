@@ -20,6 +20,7 @@
 #include "old-node.h"
 #include "program-watch.h"
 #include "pending.h"
+#include "repetition.h"
 #include "run-script.h"
 #include "state.h"
 
@@ -60,6 +61,7 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
         if (r < 0)
                 return r;
 
+        repetition_accept_edit(w, before->text, i->cnf->text);
         log_edit(w, before, i);
         return 0;
 }

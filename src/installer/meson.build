@@ -22,6 +22,7 @@ installer_sources = files(
   'pending.c',
   'program-end.c',
   'program-watch.c',
+  'repetition.c',
   'run-installer.c',
   'run-script.c',
   'runs.c',

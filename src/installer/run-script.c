@@ -16,6 +16,7 @@
 #include "members.h"
 #include "outcome.h"
 #include "program-watch.h"
+#include "repetition.h"
 #include "state.h"
 #include "systemd/host-state.h"
 #include "installer/processes/conclude.h"
@@ -181,10 +182,12 @@ static RunFacts gather_run_facts(Work *w) {
 }
 
 static const char *find_run_obstacle(Work *w, bool is_repetition) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        const char *given_up = repetition_find_obstacle(w, notes.deephaven_before, notes.n_deephaven_before);
         RunFacts facts = gather_run_facts(w);
 
         facts.awaited = !is_repetition && w->step == &step_install_again && install_last_run_is_awaited(w);
-        return installer_run_obstacle(&facts);
+        return installer_run_obstacle(&facts) ?: given_up;
 }
 
 const char *install_find_run_obstacle(Work *w) {

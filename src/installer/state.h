@@ -16,9 +16,13 @@ typedef struct InstallerState {
         /* Whether this worker may start Deephaven's services; see processes/may-start.h. */
         bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
         const char *start_forbidden; /* see services_forbid_start() */
+        bool start_refused;          /* processes_may_start() has returned false when it was last asked */
         uint64_t next_early_start; /* CLOCK_BOOTTIME: a waiting rollback does not try to start them before this time */
 
-        Pool *cnf_pool;         /* has the results of work_match_cnf() */
+        struct FirstJob *first_job; /* the notes of the job that this one repeats; see repetition.c */
+        const char *own_cnf;        /* SHA-256 of the installer's cluster.cnf after this repetition's own edits */
+
+        Pool *cnf_pool;         /* has those two, and the results of work_match_cnf() */
         json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
 
         CnfChanges pending_changes; /* see pending.h */

@@ -39,6 +39,7 @@ typedef struct DeephavenFacts {
         DeephavenProcess *processes;
         size_t n_processes;
         const char *unfinished_by; /* the job of this host whose installer has not run to its end, or NULL */
+        bool runs_installer;       /* a process of this host runs master_install.sh */
         /* By the host's CLOCK_REALTIME; 0 if unknown. */
         uint64_t now_usec, clients_changed_usec;
         uint64_t shutdown_usec; /* when the host is scheduled to shut down or reboot; 0 if no such time is known */

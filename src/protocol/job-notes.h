@@ -188,6 +188,26 @@ typedef struct PreviewNote {
 } PreviewNote;
 DECLARE_RECORD_PART(PreviewNote, preview_note);
 
+#define INTERRUPTED_WORKER "worker" /* it has crashed, or was killed */
+#define INTERRUPTED_HOST "host"     /* it was shut down, or has lost power */
+
+/* How the recovery of an interrupted job has ended. It decides whether the job is repeated. */
+typedef struct RecoveryNote {
+        bool complete;       /* nothing is left that a second job could do */
+        bool removed_member; /* a replacement has removed the old member */
+        bool worker_stopped, was_stuck;
+        bool left_out;         /* the job has ended without one of its hosts */
+        bool upgrade;          /* the installer is not known to install the current version */
+        bool may_not_start;    /* a rule has kept the job from starting Deephaven's services */
+        uint64_t repeat_until; /* until then, as much of the window is left as has passed since the job started */
+
+        /* The second job compares the site with these. */
+        const char *entry;         /* the last one of the history */
+        const char *installed_cnf; /* see installed_cnf_stamp() */
+        const char *edited_cnf;    /* SHA-256 of the installer's cluster.cnf */
+} RecoveryNote;
+DECLARE_RECORD_PART(RecoveryNote, recovery_note);
+
 #define NOTE_CRASH "crash"
 #define NOTE_UNDONE_STEP "undone-step"
 
@@ -226,7 +246,9 @@ typedef struct JobNotes {
         size_t n_restarts;
         const VoterCount *voter_history;
         size_t n_voter_history;
-        const char *crash; /* how a worker has crashed, as in "crashed with signal SEGV" */
+        const char *crash;       /* how a worker has crashed, as in "crashed with signal SEGV" */
+        const char *interrupted; /* what has ended a job that may be repeated: INTERRUPTED_WORKER or INTERRUPTED_HOST */
+        const RecoveryNote *recovery;
         const TakeoverNote *takeover;
         const char *ended_by; /* the rescue or restore of another host that has ended the job */
 } JobNotes;

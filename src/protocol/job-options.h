@@ -24,6 +24,8 @@ typedef struct JobOptions {
         const char *instance;
         bool timer;                /* an administrator's timer has requested the job, and may do so again */
         const char *scheduled_for; /* the time of a stored schedule */
+        const char *repeats;       /* the interrupted job that this one repeats */
+        bool after_boot;           /* the job first waits for its checks to pass, because its host has just booted */
         bool missed;               /* the job only records that a scheduled time has passed */
         bool idle;                 /* the job of a timer has found nothing to do */
         bool incomplete;           /* a unit that was started together with the others has failed */
@@ -62,6 +64,7 @@ typedef struct JobOptions {
 DECLARE_RECORD_PART(JobOptions, job_options);
 
 #define OPTION_REQUEST_REASON "request-reason"
+#define OPTION_AFTER_BOOT "after-boot"
 #define OPTION_SCHEDULED_CNF "scheduled-cnf"
 
 /* The result borrows `json`, which may be NULL. */

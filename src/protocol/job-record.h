@@ -93,6 +93,8 @@ typedef struct JobRecord {
         bool cancel;
         bool spare_installer; /* the cancel request neither terminates the installer nor skips a run that is awaited */
         bool stopped;         /* its unit or command was stopped, even if that has left the job running */
+        const char *repeated_by;  /* the job that repeats this interrupted one */
+        const char *not_repeated; /* why no job does, or why this repetition was canceled; it follows "because" */
         const char *taken_over_from;
         bool revert;
         const char *why_revert;

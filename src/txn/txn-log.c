@@ -464,6 +464,29 @@ const json_t *txn_noted(const TxnRecords *records, const char *key) {
         return NULL;
 }
 
+static const json_t *find_note(const void *notes, const char *key) {
+        return json_object_get(notes, key);
+}
+
+void txn_read_notes(const TxnRecords *records, const RecordType *type, Pool **pool, void *ret) {
+        json_t *notes = pool_take_json(pool, json_object());
+
+        if (records)
+                FOREACH_ITEM (record, records, items)
+                        if (record->type == TXN_RECORD_NOTE && record->key)
+                                json_object_set(notes, record->key, (json_t *) record->value ?: json_null());
+
+        record_read_members(type, find_note, notes, pool, ret);
+}
+
+void txn_load_notes(const char *jobs_dir, const char *job, const RecordType *type, Pool **pool, void *ret) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_free_ char *dir = format("%s/%s", jobs_dir, job);
+
+        (void) (txn_log_read(dir, &records, NULL, NULL) < 0);
+        txn_read_notes(records, type, pool, ret);
+}
+
 Error *txn_noted_error(const TxnRecords *records, const char *text) {
         if (!text)
                 return NULL;

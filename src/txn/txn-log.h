@@ -124,6 +124,10 @@ bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_chec
 
 /* The newest note of that key, borrowed; NULL where there is none, or `records` is NULL. */
 const json_t *txn_noted(const TxnRecords *records, const char *key);
+/* Reads the newest notes as a record of that type, which stays valid as long as the pool. `records` may be NULL.
+ * txn_load_notes() reads the log of a job of this host, and leaves the record empty if it cannot. */
+void txn_read_notes(const TxnRecords *records, const RecordType *type, Pool **pool, void *ret);
+void txn_load_notes(const char *jobs_dir, const char *job, const RecordType *type, Pool **pool, void *ret);
 /* Returns a sentence of a note with the data that was noted with it. Caller frees; NULL for NULL. */
 Error *txn_noted_error(const TxnRecords *records, const char *text);
 /* The error of the newest "failed", "adopted", "revert", "revert-refused" or "end" record; borrowed, NULL where

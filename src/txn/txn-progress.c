@@ -154,6 +154,12 @@ bool txn_was_begun(const Txn *t, const Step *step) {
         return progress_of(t, step) == STEP_BEGUN || progress_of(t, step) == STEP_DONE;
 }
 
+uint64_t txn_began_at(const Txn *t) {
+        const TxnRecords *records = txn_log_records(t->log);
+
+        return records->n_items > 0 ? (uint64_t) records->items[0].time : 0;
+}
+
 uint64_t txn_stuck_since(const Txn *t) {
         uint64_t since = 0;
 

@@ -145,6 +145,8 @@ int txn_refuse_revert(Txn *t, const Error *why, Error **reterr) _must_check_;
 /* Whether the step may have changed something; whether it was begun, and how it ended is not known. */
 bool txn_was_begun(const Txn *t, const Step *step);
 bool txn_is_open(const Txn *t, const Step *step);
+/* Returns the time of the first record (CLOCK_REALTIME), or 0 if the log is empty. */
+uint64_t txn_began_at(const Txn *t);
 /* Returns when the transaction got stuck first since it last ended otherwise (CLOCK_REALTIME), or 0. */
 uint64_t txn_stuck_since(const Txn *t);
 

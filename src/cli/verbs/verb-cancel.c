@@ -86,21 +86,23 @@ static int print_canceled(const char *id) {
 }
 
 int verb_cancel(int argc, char **argv) {
-        _cleanup_(job_list_done) JobList jobs = {};
-        const JobEntry *job;
+        _cleanup_(job_view_done) JobView job = {};
+        const char *id = argv[1];
         int k;
 
-        k = find_job(argv[1], &jobs, &job);
+        k = client_get_job(/* bus= */ NULL, id, &job, NULL);
         if (k != EXIT_DONE)
                 return k;
-        if (job && (streq(job->state, "canceled") || streq(job->state, "rolled-back")))
-                return print_canceled(argv[1]);
+        if (job.record.repeated_by && !job.record.revert)
+                return verb_cancel(2, (char *[]){ argv[0], (char *) job.record.repeated_by, NULL });
+        if (streq(job.record.state, "canceled") || streq(job.record.state, "rolled-back"))
+                return print_canceled(id);
 
-        k = call_with_job("CancelJob", argv[1], "");
+        k = call_with_job("CancelJob", id, "");
         if (k != EXIT_DONE)
                 return k;
 
-        return print_canceled(argv[1]);
+        return print_canceled(id);
 }
 
 /* With --no-block: the job continues in the background. */

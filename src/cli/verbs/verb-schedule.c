@@ -34,8 +34,6 @@
 
 #define DATES 3U
 #define WINDOW_USUAL_MAX (12 * 3600 * USEC_PER_SEC)
-#define BOOT_WAIT_MAX (5 * 60 * USEC_PER_SEC)
-#define BOOT_PAUSE_SECONDS 10U
 
 static void use_time_of_host(void) {
         unsetenv("TZ");
@@ -481,55 +479,6 @@ int verb_unschedule(int argc, char **argv) {
 
 /* ---- at the date ---- */
 
-static int check_cluster(const Schedule *schedule) {
-        const JobKind *kind = job_kind_from_string(schedule_kind(&schedule->options));
-        const char *name;
-        json_t *value;
-
-        /* The options of this command are those of a unit, which only an addition knows. The schedule also contains
-         * options that dhetcdd has added, and does not accept in a request. */
-        job_options_done(&args.options);
-        json_object_foreach ((json_t *) schedule->options.json, name, value)
-                if (job_find_option(kind, name) && (json_is_string(value) || json_is_boolean(value)))
-                        request_set(name, json_incref(value));
-        return plan_job(kind->name, (char **) schedule->nodes, 0, PLAN_REFUSAL);
-}
-
-/* Returns true as soon as the blocked SIGTERM is pending. The signal stays pending for follow_job(). */
-static bool sleep_until_stopped(unsigned seconds) {
-        sigset_t pending;
-
-        for (; seconds > 0; seconds--) {
-                if (sigpending(&pending) >= 0 && sigismember(&pending, SIGTERM) > 0)
-                        return true;
-                sleep(1);
-        }
-        return false;
-}
-
-/* After a power cut etcd and the other hosts need time. At least half of the window's rest is left to the job. */
-static void wait_after_boot(sd_bus *bus, const ScheduleEntry *entry, const DueDate *due) {
-        _cleanup_free_ char *name = add_timer_name(entry->schedule.nodes[0]);
-        uint64_t now = now_real(), until;
-        TimerState timer;
-
-        if (due->open == 0 || due->window_end <= now || timer_read_state(bus, name, &timer) < 0)
-                return;
-        if (!timer.active || timer.boot_usec < entry->since_usec || timer.boot_usec > now ||
-            timer.boot_usec + BOOT_WAIT_MAX <= now)
-                return;
-
-        until = timer.boot_usec + BOOT_WAIT_MAX - now;
-        if (until > (due->window_end - now) / 2)
-                until = (due->window_end - now) / 2;
-        until += now_boot();
-
-        (void) sd_notify(0, "STATUS=Waiting for the cluster after the boot");
-        while (check_cluster(&entry->schedule) != EXIT_DONE && now_boot() < until)
-                if (sleep_until_stopped(BOOT_PAUSE_SECONDS))
-                        return;
-}
-
 /* Removes a schedule whose job has started. With --retry, dhetcdd removes the schedule once a job has succeeded. A
  * missed schedule stays, so that the doctor finds it. */
 static int remove_if_started(sd_bus *bus, const char *node) {
@@ -600,7 +549,6 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         /* From here on a stop cancels the job. Without a job, dhetcd-schedules.service would start this unit again,
          * which is wanted only after a shutdown. */
         follow_block_signals(NULL);
-        wait_after_boot(bus, entry, &due);
         if (host_goes_down())
                 return EXIT_SIGNAL + SIGTERM;
 

@@ -9,6 +9,7 @@
 #include "basic/time-of-day.h"
 #include "dhetcdd/account-deephaven.h"
 #include "dhetcdd/job-policy.h"
+#include "dhetcdd/job-repetition.h"
 #include "dhetcdd/job-steps.h"
 #include "protocol/status-text.h"
 #include "prune.h"
@@ -86,6 +87,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
                 (void) (job_options_set(&j->options, "idle", json_true()) < 0);
 
         end_displaced(s, j, log);
+        job_repeat_if_due(s, j, state);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
                 schedules_end(s->bus, j->nodes, j->options.old);
         if (j->revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
@@ -299,6 +301,22 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
         if (effect != STOP_WAITS)
                 request_cancellation(d, j, effect == STOP_CANCELS_SPARING_INSTALLER);
         return false;
+}
+
+void dispatcher_yield(Dispatcher *d) {
+        const JobQueue *q = &d->store->queue;
+
+        for (size_t i = 0; i < q->n; i++) {
+                Job *j = q->jobs[i];
+
+                if (!j->options.repeats || !job_state_is_open(j->state) || j->revert || j->recover || j->cancel)
+                        continue;
+                if (read_stop_facts(d->store, j).installer_started)
+                        continue;
+
+                j->not_repeated = xstrdup(OTHER_JOB_REQUESTED);
+                request_cancellation(d, j, /* spare_installer= */ j->kind->runs_installer);
+        }
 }
 
 int dispatcher_new(JobStore *store, Dispatcher **ret) {

@@ -18,3 +18,6 @@ bool dispatcher_job_outlives_stop(const Dispatcher *d, const Job *j);
 
 /* Handles the stop of a unit that has requested an open job. Returns true if the job continues without the unit. */
 bool dispatcher_stop(Dispatcher *d, Job *j);
+
+/* Cancels the repetition of an interrupted job for a person's request, unless it has started the installer. */
+void dispatcher_yield(Dispatcher *d);

@@ -19,6 +19,8 @@
 #include "systemd/unit-queue.h"
 #include "transitions.h"
 
+#define JUST_BOOTED (5 * 60 * USEC_PER_SEC)
+
 const JobKind *scheduled_kind(const Schedule *schedule) {
         return job_kind_from_string(schedule_kind(&schedule->options));
 }
@@ -55,8 +57,8 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         return job_new(scheduled_kind(schedule), schedule->nodes, &options, schedule->uid, ret);
 }
 
-static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, Job **ret,
-                   Error **reterr) {
+static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, bool after_boot, const char *unit,
+                   Job **ret, Error **reterr) {
         _cleanup_(job_freep) Job *j = NULL;
         Requester by;
         int r;
@@ -68,6 +70,9 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, co
         r = make_job(schedule, due, &j, reterr);
         if (r < 0)
                 return r;
+
+        if (after_boot && job_options_set(&j->options, OPTION_AFTER_BOOT, json_true()) < 0)
+                return -EILSEQ;
 
         by = requester_of(schedule, j, unit);
         r = job_enqueue(s, j, &by, reterr);
@@ -216,6 +221,11 @@ static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate
         return fail(reterr, -EBUSY, JOB_END_PREFIX("%s", "refused") "%s", j->id, CAUSE(j->problem, -EBUSY));
 }
 
+/* After a power cut, etcd and the other hosts need time. */
+static bool has_just_booted(const ScheduleEntry *entry, const TimerState *timer) {
+        return timer->boot_usec >= entry->since_usec && timer->boot_usec + JUST_BOOTED > now_real();
+}
+
 static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, Job **ret,
                      Error **reterr) {
         _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]), *cause = NULL;
@@ -229,7 +239,7 @@ static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due
 
         miss = schedule_judge(entry, due, state.active ? state.started_usec : 0, state.elapsed_usec, now_real());
         if (miss == MISS_NONE)
-                r = enqueue(s, &entry->schedule, due, unit, ret, reterr);
+                r = enqueue(s, &entry->schedule, due, has_just_booted(entry, &state), unit, ret, reterr);
         else {
                 cause = describe_miss(s->bus, miss, due, entry->since_usec, timer, &state);
                 r = refuse(s, &entry->schedule, due, unit, cause, ret, reterr);
@@ -255,7 +265,7 @@ int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *uni
         if (r <= 0 && streq(unit, service))
                 return fail(reterr, -EINVAL, "The schedule of %s is not due", entry->schedule.nodes[0]);
         if (r <= 0)
-                return enqueue(s, &entry->schedule, NULL, unit, ret, reterr);
+                return enqueue(s, &entry->schedule, NULL, /* after_boot= */ false, unit, ret, reterr);
 
         j = find_job_of_date(s, entry, &due, now);
         if (!j)

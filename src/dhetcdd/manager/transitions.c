@@ -6,6 +6,7 @@
 #include "basic/event.h"
 #include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
+#include "dhetcdd/job-repetition.h"
 #include "dhetcdd/job-view.h"
 #include "guidance/next-steps-text.h"
 #include "protocol/backup-catalog.h"
@@ -119,7 +120,8 @@ void job_log_request(const Job *j, char *const *nodes, char *const *units, Reque
         who = requester_with_reason(&by);
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE,
                   &(EventContext){ .job = j->id, .job_units = units, .requester = by.user, .reason = by.reason },
-                  "Job %s: %s, requested by %s", j->id, what, who);
+                  "Job %s: %s, requested by %s%s%s", j->id, what, who, j->options.repeats ? "; it repeats job " : "",
+                  j->options.repeats ?: "");
 }
 
 static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
@@ -168,6 +170,43 @@ int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, 
 
         job_end(s, j, JOB_REFUSED, why);
         return 0;
+}
+
+static Job *queue_repetition(JobStore *s, Job *j) {
+        const JobRecord record = job_to_record(j);
+        const Requester by = job_order_requester(&record.order);
+        _cleanup_(job_freep) Job *second = NULL;
+        _cleanup_free_ Error *error = NULL;
+        const char *why;
+        int r;
+
+        second = job_new_repetition(&s->queue, j, s->dir, &why);
+        if (!second) {
+                j->not_repeated = copy_or_null(why);
+                return NULL;
+        }
+
+        r = job_enqueue(s, second, &by, &error);
+        if (r < 0) {
+                j->not_repeated = xstrdup(error_first_cause(error, r));
+                return NULL;
+        }
+        return TAKE_PTR(second);
+}
+
+void job_repeat_if_due(JobStore *s, Job *j, JobState state) {
+        const Job *second;
+
+        if (j->revert || j->not_repeated || (state != JOB_REFUSED && state != JOB_ROLLED_BACK && state != JOB_FAILED))
+                return;
+
+        second = job_find_repetition(&s->queue, j) ?: queue_repetition(s, j);
+        if (!second)
+                return;
+
+        j->repeated_by = xstrdup(second->id);
+        log_event(EVENT_JOB_REPEATED, LOG_WARNING, JOB_CONTEXT(j), "Job %s was interrupted, and is repeated as job %s",
+                  j->id, second->id);
 }
 
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) {

@@ -16,6 +16,10 @@ int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) _must_
 int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, Error **reterr) _must_check_;
 void job_end(JobStore *s, Job *j, JobState state, const Error *result);
 
+/* Queues a second job if `j`, which is about to end in this state, is to be repeated. Sets Job.repeated_by or
+ * Job.not_repeated. After a crash of dhetcdd, it finds the job that it has queued before. */
+void job_repeat_if_due(JobStore *s, Job *j, JobState state);
+
 /* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without);
 

@@ -56,10 +56,6 @@ DECLARE_RECORD_PART(OldNotes, old_notes);
 
 DEFINE_RECORD(OldNotes, old_notes, FIELD_LIST(left, task));
 
-static const json_t *find_note(const void *records, const char *key) {
-        return txn_noted(records, key);
-}
-
 static bool has_command(const JobView *view, const char *command) {
         FOREACH_ITEM (task, view, next_steps)
                 if (command && streq(task->command, command))
@@ -76,7 +72,7 @@ static void convert_tasks(JobView *view, const TxnRecords *records) {
         if (view->notes.steps)
                 return;
 
-        record_read_members(old_notes_type(), find_note, records, &view->pool, &old);
+        txn_read_notes(records, old_notes_type(), &view->pool, &old);
 
         view->next_steps = next = pool_calloc(&view->pool, old.n_left + 1, sizeof(Hint));
         view->give_up_steps = give_up = pool_calloc(&view->pool, 1, sizeof(Hint));

@@ -25,9 +25,11 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
+#include "engine/window.h"
 #include "later-job.h"
 #include "lost-host.h"
 #include "revert.h"
+#include "systemd/host-state.h"
 #include "systemd/unit-failure.h"
 #include "takeover.h"
 #include "whether-to-recover.h"
@@ -138,6 +140,19 @@ static const char *describe_death(Work *w, const TxnRecords *records) {
         return NULL;
 }
 
+/* A job that had already failed by itself is not repeated. The result "timeout" means that somebody has stopped the
+ * worker's unit, and that systemd had to kill the worker. */
+static void note_interruption(Work *w, const TxnRecords *records) {
+        bool by_host = txn_began_in_other_boot(records) || host_goes_down();
+
+        if (!by_host && (!describe_death(w, records) || streq(getenv("SERVICE_RESULT"), "timeout")))
+                return;
+        if (txn_find_newest(records, TXN_RECORD_FAILED) && !NOTES(w, job_notes).interrupted)
+                return;
+
+        window_note_interruption(w, by_host ? INTERRUPTED_HOST : INTERRUPTED_WORKER);
+}
+
 int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         Course course;
@@ -160,6 +175,8 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         r = note_crash(w, reterr);
         if (r < 0)
                 return r;
+
+        note_interruption(w, records);
 
         r = claim_job(w, how, course, reterr);
         if (r != 0)

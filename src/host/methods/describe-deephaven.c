@@ -10,6 +10,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "deephaven/installer.h"
 #include "deephaven/monit-output.h"
 #include "disk/installer-run.h"
 #include "host/monit.h"
@@ -58,6 +59,28 @@ static uint64_t process_began_at(unsigned pid) {
 
         ticks = strtoull(field, NULL, 10);
         return now_real() - now_boot() + ticks * USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK);
+}
+
+/* The script is the first argument of a process, or the second after its interpreter. */
+static bool installer_is_running(void) {
+        _cleanup_(globfree) glob_t found = {};
+
+        (void) glob("/proc/[1-9]*/cmdline", GLOB_NOSORT, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+                _cleanup_close_ int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
+                char text[STAT_SIZE_MAX] = "";
+                const char *program;
+
+                if (fd < 0 || read(fd, text, sizeof(text) - 2) < 0)
+                        continue;
+
+                program = basename(text);
+                if (streq(program, "bash") || streq(program, "sh"))
+                        program = basename(text + strlen(text) + 1);
+                if (streq(program, INSTALLER_SCRIPT))
+                        return true;
+        }
+        return false;
 }
 
 static void ask_kernel(DeephavenFacts *facts) {
@@ -123,6 +146,7 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
                 facts.monit_down = facts.monit_down && r >= 0;
         }
 
+        facts.runs_installer = installer_is_running();
         facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();
         *ret = deephaven_facts_write(&facts);

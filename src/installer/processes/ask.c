@@ -13,6 +13,7 @@
 #include "inspect/installation.h"
 #include "login.h"
 #include "systemd/host-state.h"
+#include "installer/repetition.h"
 #include "installer/state.h"
 
 #define QUICK_FAILURE (2 * USEC_PER_SEC)
@@ -190,23 +191,18 @@ int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const
         return r;
 }
 
-static const json_t *find_note(const void *records, const char *key) {
-        return txn_noted(records, key);
-}
-
 /* The log of the unfinished job may have been pruned; then only what monit monitors now is wanted. */
 int processes_note_before(ProcessHosts *hosts, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *dir =
-                installation_is_unfinished(&run) && run.job ? format(DHETCD_JOBS_DIR "/%s", run.job) : NULL;
         InstallNotes earlier = {};
 
-        if (dir && txn_log_read(dir, &records, NULL, NULL) >= 0)
-                record_read_members(install_notes_type(), find_note, records, &hosts->pool, &earlier);
+        if (installation_is_unfinished(&run) && run.job)
+                txn_load_notes(DHETCD_JOBS_DIR, run.job, install_notes_type(), &hosts->pool, &earlier);
 
-        for (size_t i = 0; i < hosts->n; i++)
+        for (size_t i = 0; i < hosts->n; i++) {
                 processes_inherit(earlier.deephaven_before, earlier.n_deephaven_before, hosts->facts + i);
+                repetition_inherit_services(hosts->work, hosts->facts + i);
+        }
         return NOTE_LIST(hosts->work, install_notes, deephaven_before, hosts->facts, hosts->n, reterr);
 }
 

@@ -11,6 +11,7 @@
 #include "unasked.h"
 #include "watch.h"
 #include "start-facts.h"
+#include "installer/repetition.h"
 #include "installer/state.h"
 #include "installer/effects.h"
 
@@ -142,6 +143,7 @@ static int note_conclusion(Conclusion *c, bool is_final) {
 static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts) {
         ServiceWatch *s = &c->watch;
         bool is_complete = facts && state != TXN_STUCK && installer_effects(s->work).installer_ran;
+        bool may_start;
         int r;
 
         if (is_complete) {
@@ -150,7 +152,9 @@ static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts
                         return r;
         }
 
-        if (facts && processes_may_start(facts, &s->answers, &c->not_started))
+        may_start = facts && processes_may_start(facts, &s->answers, &c->not_started);
+        installer_state(s->work)->start_refused = facts && !may_start;
+        if (may_start)
                 r = services_start(s, /* has_waited= */ is_complete, &c->not_started);
         else if (state == TXN_STUCK) /* A stuck job is reported without waiting for the services. */
                 return 0;
@@ -281,6 +285,7 @@ int processes_renew_baseline(Work *w, Error **reterr) {
                 DeephavenFacts *now = s.hosts.facts + i;
 
                 processes_update(s.answers.before + i, now);
+                repetition_inherit_services(w, now);
                 baseline[i] = now->answered || now->monit_down ? *now : s.answers.before[i];
         }
         return NOTE_LIST(w, install_notes, deephaven_before, baseline, s.hosts.n, reterr);

@@ -28,9 +28,9 @@ void services_forbid_start(Work *w, const char *reason) {
         (void) (NOTE(w, install_notes, start_forbidden, reason, NULL) < 0);
 }
 
-/* Returns whether somebody is stopping the worker's unit. Waiting for SIGTERM is not enough: systemd sends none to an
+/* Waiting for SIGTERM is not enough: systemd sends none to an
  * ExecStopPost= command, and a canceled worker assumes that any SIGTERM comes from dhetcdd. */
-static bool worker_is_being_stopped(Work *w) {
+bool worker_is_being_stopped(Work *w) {
         _cleanup_free_ char *unit = format(DHETCD_JOB_UNIT, w->job);
 
         return work_is_interrupted(w) || (unit_is_being_stopped(unit) && !work_is_canceled_outright(w));

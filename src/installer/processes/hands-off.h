@@ -13,6 +13,9 @@ void services_forbid_start(Work *w, const char *reason);
 /* Returns that reason, or NULL. */
 const char *services_start_is_forbidden(const Work *w);
 
+/* Returns whether somebody is stopping the worker's unit. */
+bool worker_is_being_stopped(Work *w);
+
 /* Forbids the start if somebody has stopped the worker's unit. A shutdown does not count. */
 void services_heed_stop(Work *w);
 

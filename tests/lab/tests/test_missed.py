@@ -128,7 +128,7 @@ class Missed(LabCase):
         self.sh("echo NOTIFY_ON=problems >>/etc/dhetcd/notify.conf")
         began = time.time()
         job = miss_schedule(self, NODE, "--restart=always", "--until", clock(900))
-        self.assertLess(job["queued_usec"] / 1e6 - began, 200)  # The wait for the cluster expires after 300 s.
+        self.assertLess(job["ended_usec"] / 1e6 - began, 280)  # The wait for the cluster expires after 300 s.
         self.assertEqual(job["state"], "succeeded", job["text"])
         self.assert_voters(2)
         self.assert_told_once(job["job"])

@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "repetition.h"
+
+#include "basic/digest.h"
+#include "disk/history/history.h"
+#include "disk/installer-run.h"
+#include "engine/aftermath.h"
+#include "engine/window.h"
+#include "folder.h"
+#include "install.h"
+#include "processes/hands-off.h"
+#include "run-script.h"
+#include "state.h"
+
+/* Returns the SHA-256 of the installer's cluster.cnf, or NULL if the job has no such file or cannot read it. */
+static const char *digest_edited_cnf(const Work *w, char buffer[static DIGEST_HEX_SIZE]) {
+        _cleanup_(installer_done) Installer i = {};
+
+        if (!installer_dir(w) || folder_inspect(installer_dir(w), /* need_jar= */ false, &i, NULL) < 0)
+                return NULL;
+
+        digest_bytes(i.cnf->text, strlen(i.cnf->text), buffer);
+        return buffer;
+}
+
+/* ---- the first job ---- */
+
+void repetition_note_recovery(Work *w, TxnState state) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        _cleanup_(history_done) History history = {};
+        _cleanup_free_ char *installed = NULL;
+        char edited[DIGEST_HEX_SIZE];
+        bool changed_members, installer_is_due;
+
+        if (!NOTES(w, job_notes).interrupted || state == TXN_STUCK || txn_is_reverted(w->transaction))
+                return;
+
+        changed_members = state != TXN_REFUSED && job_has_changed_members(w);
+        installer_is_due = installer_dir(w) && (!notes.complete || txn_is_open(w->transaction, &step_install_again));
+        installed = installed_cnf_stamp();
+
+        const RecoveryNote note = {
+                .complete = changed_members && !w->request->old && !installer_is_due,
+                .removed_member = changed_members && w->request->old,
+                .worker_stopped = worker_is_being_stopped(w),
+                .was_stuck = txn_stuck_since(w->transaction) > 0,
+                .left_out = strv_length(NOTES(w, engine_notes).lost) > 0,
+                .upgrade = installer_dir(w) && !notes.reinstalls_for && state != TXN_REFUSED,
+                .may_not_start = installer_state(w)->start_refused || services_start_is_forbidden(w),
+                .repeat_until = txn_began_at(w->transaction) / 2 + w->request->options.deadline / 2,
+                .entry = history_load(HISTORY_PATH, &history, NULL) >= 0 ? history_last_id(&history) : NULL,
+                .installed_cnf = installed,
+                .edited_cnf = digest_edited_cnf(w, edited),
+        };
+
+        /* Without the note, the job is not repeated. */
+        (void) (NOTE(w, job_notes, recovery, &note, NULL) < 0);
+}
+
+/* ---- the second job ---- */
+
+/* The notes of the first job. They are empty if its log cannot be read. */
+typedef struct FirstJob {
+        JobNotes job;
+        InstallNotes install;
+} FirstJob;
+
+static const FirstJob *load_first_job(const Work *w) {
+        InstallerState *state = installer_state(w);
+        const char *id = w->request->options.repeats;
+
+        if (state->first_job)
+                return state->first_job;
+
+        state->first_job = pool_calloc(&state->cnf_pool, 1, sizeof(FirstJob));
+        txn_load_notes(DHETCD_JOBS_DIR, id, job_notes_type(), &state->cnf_pool, &state->first_job->job);
+        txn_load_notes(DHETCD_JOBS_DIR, id, install_notes_type(), &state->cnf_pool, &state->first_job->install);
+        return state->first_job;
+}
+
+/* Returns the service as it was before the first job, or NULL if it was not running then. */
+static const DeephavenProcess *find_earlier(const FirstJob *first, const char *host, const char *name) {
+        FOREACH_ITEM (before, &first->install, deephaven_before) {
+                const DeephavenProcess *process = deephaven_find_process(before, name);
+
+                if (streq(before->host, host) && process && process_is_alive(process))
+                        return process;
+        }
+        return NULL;
+}
+
+/* Returns whether the first job's installer may have stopped the service, and that job has neither started it nor seen
+ * it running since. */
+static bool was_left_stopped(const FirstJob *first, const char *host, const char *name) {
+        if (first->job.installer_began_usec == 0)
+                return false;
+
+        FOREACH_ITEM (service, &first->install, handled_services)
+                if (streq(service->host, host) && streq(service->name, name))
+                        return false;
+        return true;
+}
+
+void repetition_inherit_services(const Work *w, DeephavenFacts *host) {
+        if (!w->request->options.repeats)
+                return;
+
+        FOREACH_ITEM (process, host, processes) {
+                const DeephavenProcess *earlier = find_earlier(load_first_job(w), host->host, process->name);
+
+                if (earlier && process->stopped && was_left_stopped(load_first_job(w), host->host, process->name))
+                        *process = *earlier;
+        }
+}
+
+static const char *find_person_on_host(const FirstJob *first, const DeephavenFacts *host) {
+        if (host->runs_installer)
+                return "somebody else is running the installer";
+
+        FOREACH_ITEM (process, host, processes)
+                if (process_rank(process->name) == RANK_CONFIGURATION && process->stopped &&
+                    find_earlier(first, host->host, process->name) &&
+                    !was_left_stopped(first, host->host, process->name))
+                        return "somebody has stopped the configuration server";
+        return NULL;
+}
+
+/* A host accepts the entry of this job only on top of the history that the job has examined. */
+static bool history_has_changed(const Work *w, const RecoveryNote *recovery) {
+        _cleanup_(history_done) History history = {};
+
+        if (history_load(HISTORY_PATH, &history, NULL) < 0)
+                return true;
+        return !streq(history_last_id(&history), recovery->entry) && !streq(history.last.job, w->job);
+}
+
+static const char *expected_edited_cnf(const Work *w) {
+        const RecoveryNote *recovery = load_first_job(w)->job.recovery;
+
+        return installer_state(w)->own_cnf ?: recovery ? recovery->edited_cnf : NULL;
+}
+
+void repetition_accept_edit(Work *w, const char *before, const char *after) {
+        char digest[DIGEST_HEX_SIZE];
+
+        digest_bytes(before, strlen(before), digest);
+        if (!w->request->options.repeats || !streq(digest, expected_edited_cnf(w)))
+                return;
+
+        digest_bytes(after, strlen(after), digest);
+        installer_state(w)->own_cnf = pool_strdup(&installer_state(w)->cnf_pool, digest);
+}
+
+static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, size_t n) {
+        _cleanup_free_ char *installed = installed_cnf_stamp();
+        const FirstJob *first = load_first_job(w);
+        const RecoveryNote *recovery = first->job.recovery;
+        char buffer[DIGEST_HEX_SIZE];
+        const char *edited = digest_edited_cnf(w, buffer);
+
+        if (!recovery)
+                return "the log of the interrupted job cannot be read";
+        if (history_has_changed(w, recovery))
+                return "another job has changed the cluster since the recovery";
+        if (!streq(installed, recovery->installed_cnf))
+                return CNF_INSTALLED " has changed since the recovery";
+        if (installer_dir(w) && (!edited || !streq(edited, expected_edited_cnf(w))))
+                return "the installer's " CNF_FILE " has changed since the recovery";
+
+        for (size_t i = 0; i < n; i++)
+                if (find_person_on_host(first, hosts + i))
+                        return find_person_on_host(first, hosts + i);
+
+        if (installer_state(w)->may_upgrade)
+                return "the installer may install another version of Deephaven";
+        if (now_real() > recovery->repeat_until && !install_last_run_is_awaited(w))
+                return "too little of the maintenance window is left";
+        return NULL;
+}
+
+const char *repetition_find_obstacle(Work *w, const DeephavenFacts *hosts, size_t n) {
+        if (!w->request->options.repeats || !w->transaction || NOTES(w, job_notes).installer_began_usec > 0)
+                return NULL;
+
+        w->given_up = w->given_up ?: find_obstacle(w, hosts, n);
+        return w->given_up;
+}
+
+int repetition_check(Work *w, const DeephavenFacts *hosts, size_t n, Error **reterr) {
+        return repetition_find_obstacle(w, hosts, n) ? work_fail_given_up(w, reterr) : 0;
+}

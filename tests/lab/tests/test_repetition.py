@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Within its window, an addition succeeds despite one crash or reboot. A person always has precedence."""
+
+import json
+import re
+import unittest
+
+from support import FAILPOINTS, ROLLED_BACK, SUCCEEDED, address
+from dhlab import by_hand
+from test_install import CNF
+from test_schedule import clock
+from test_services_after_interruption import InterruptionCase
+from test_vendor_night import NEW
+from test_whole_night import AT, DIR, NightCase
+
+UNIT = f"dhetcd-scheduled@{NEW[0]}"
+
+
+class Repetition(NightCase):
+    def jobs(self) -> list[dict]:
+        return sorted(map(json.loads, self.job_files("dh1")), key=lambda job: job["queued_usec"])
+
+    def all_ended(self) -> list[dict]:
+        """The second job is stored before the first ends, so no job can follow once all have ended."""
+        self.wait("the jobs end", lambda: all(job["ended_usec"] for job in self.jobs()), 900)
+        return [json.loads(self.dhetcd("show", "--json=short", job["job"]).stdout) for job in self.jobs()]
+
+    def kill_newest_worker(self) -> None:
+        self.typed(f"systemctl kill --kill-whom=main --signal=KILL dhetcd-job-{self.newest_job()['job']}")
+
+    def assert_repeated(self, state: str = "succeeded") -> tuple[dict, dict]:
+        first, second = self.all_ended()
+        self.assertEqual((first["repeated_by"], second["options"]["repeats"]), (second["job"], first["job"]))
+        self.assertEqual(second["state"], state, second["text"])
+        self.assertEqual(second["requested_by"], first["requested_by"])
+        self.assertEqual(second["options"]["deadline"], first["options"]["deadline"])
+        return first, second
+
+    def assert_not_repeated(self, why: str | None) -> None:
+        (job,) = self.all_ended()
+        self.assertNotEqual(job["state"], "succeeded")
+        self.assertIn(why or "no reason", job.get("not_repeated", "no reason"))
+
+
+class WithInstaller(Repetition, InterruptionCase):
+    seconds = 240
+    lab_options = {**InterruptionCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
+
+    def start(self) -> str:
+        self.said("schedule", "--no-check", "--reason=CHG-42", AT, "--on", clock(12), "--until", clock(7200), *NEW)
+        self.wait("the scheduled job starts", lambda: self.job_files("dh1"))
+        return self.newest_job()["job"]
+
+    def interrupt_installer(self) -> None:
+        self.start_and_hold_installer()
+        self.lab.fix("dh1")
+        self.kill_newest_worker()
+
+    def hold_second_job(self, point: str) -> None:
+        self.interrupt_installer()
+        self.wait_at(point)
+        self.wait("the second job has started", self.is_reached, 400)
+
+    def mail_about(self, job: dict) -> str:
+        pattern = rf"(?ms)^Subject: [^\n]*Job {job['job']} .*?(?=^To: |\Z)"
+        self.wait("the mail", lambda: re.search(pattern, by_hand.mail(self.lab, "dh1")))
+        return " ".join(re.search(pattern, by_hand.mail(self.lab, "dh1"))[0].split())
+
+    def assert_site_works(self, job: dict) -> None:
+        self.assertEqual(self.judge(job).down, set())
+        self.assert_voters(3)
+        self.lab.check_clients(complete=True)
+        self.assertNotIn("installation-unfinished", self.finding_ids())
+
+    def test_killed_worker(self):
+        self.interrupt_installer()
+        first, second = self.assert_repeated()
+        self.assert_site_works(second)
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "Result", UNIT]).stdout, "success\n")
+
+        journal = self.lab.journal("dh1", "-o", "cat", "-u", f"dhetcd-add@{NEW[1]}")
+        self.assertIn(f"Job {first['job']} was interrupted, and is repeated as job {second['job']}", journal)
+        self.assertRegex(journal, rf"Job {second['job']}: .*CHG-42.*it repeats job {first['job']}")
+        self.assertIn(f"dhetcd cancel {second['job']}", self.mail_about(first))
+        self.assertEqual((first["next_steps"], first["give_up_steps"]), ([], []))
+        self.assertIn(f"Repeats: job {first['job']}", self.mail_about(second))
+
+    def test_reboot_during_the_installer(self):
+        self.start_and_hold_installer()
+        self.lab.fix("dh1")
+        self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
+        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
+        self.lab.boot("dh1", wait=False)
+        self.assert_site_works(self.assert_repeated()[1])
+
+    def test_power_cut_during_the_addition(self):
+        self.start_and_hold_addition()
+        self.lab.fix("dh3")
+        self.lab.cut_power("dh1")
+        self.lab.boot("dh1", wait=False)
+        first, second = self.assert_repeated()
+        self.assertEqual(first["state"], "rolled-back")
+        self.assert_site_works(second)
+
+    def test_stop_that_left_the_job_running(self):
+        self.start_and_hold_installer()
+        self.typed(f"systemctl stop {UNIT}")
+        self.kill_newest_worker()
+        self.assert_not_repeated("stopped")
+
+    def test_upgrade(self):
+        self.typed(f"sed -i /^DH_VERSION=/d {CNF}")
+        self.interrupt_installer()
+        self.assert_not_repeated("upgrade")
+
+    def test_person_runs_the_installer(self):
+        self.hold_second_job("run.examine.before-intent")
+        self.typed(f"systemd-run --unit=by-hand --uid=dh_service bash -c 'exec -a {DIR}/master_install.sh sleep 600'")
+        self.disarm()
+        _, second = self.assert_repeated("refused")
+        self.assertIn("somebody else is running the installer", self.mail_about(second))
+        self.assertIn("dhetcd schedule", self.mail_about(second))
+        self.assertEqual(self.lab.installer_runs(), 1)
+
+    def test_request_of_a_person_is_not_blocked(self):
+        self.hold_second_job("run.first-backup.before-intent")
+        own = self.said("install", AT, "--no-block").split()[0]
+        self.disarm()
+        _, second, third = self.all_ended()
+        self.assertEqual((second["state"], third["job"], third["state"]), ("canceled", own, "succeeded"))
+        self.assertIn("requested another job", self.mail_about(second))
+        self.assertEqual(self.lab.installer_runs(), 2)
+
+
+class WithoutInstaller(Repetition):
+    seconds = 45
+    lab_options = {"hosts": 2, "members": 1, "keys": 30, "switches": {"ca": "same"},
+                   "meson_options": ["-Dfailpoints=true"]}
+
+    def arm(self, *points: str) -> None:
+        self.lab.write("dh1", FAILPOINTS, "".join(f"{point}\n" for point in points), 0o600)
+
+    def add_in_window(self, *options: str, expect: int = SUCCEEDED) -> str:
+        done = self.dhetcd("add", "--until", clock(3600), *options, address(2), timeout=600)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_command_follows_despite_a_crash_of_the_daemon(self):
+        self.arm("run.start.applied kill", "manager.rolled-back.before-save kill")
+        shown = json.loads(self.add_in_window("--json=short"))
+        self.assertIn("manager.rolled-back.before-save", self.failpoints(".hit").read_text())
+        self.assertEqual(shown["job"], self.assert_repeated()[1]["job"])
+        self.assert_voters(2)
+
+    def test_second_crash(self):
+        self.arm("run.generate.applied kill", "run.start.applied kill")
+        self.add_in_window(expect=ROLLED_BACK)
+        self.assertIn("itself a repetition", self.assert_repeated("rolled-back")[1]["not_repeated"])
+
+    def test_no_window(self):
+        self.arm("run.generate.applied kill")
+        self.dhetcd("add", address(2))
+        self.assert_not_repeated(None)
+
+    def test_cancellation_before_the_crash(self):
+        self.arm("run.generate.applied wait")
+        job = self.add_in_window("--no-block").strip()
+        self.wait("the job is held", self.is_reached)
+        self.said("cancel", job)
+        self.kill_newest_worker()
+        self.assert_not_repeated("canceled")
+
+    def test_cancellation_of_the_first_job_reaches_the_second(self):
+        self.arm("run.generate.applied kill", "run.start.applied wait")
+        job = self.add_in_window("--no-block").strip()
+        self.wait("the second job is held", self.is_reached)
+        self.assertIn(f"Job {self.newest_job()['job']} is being canceled", self.said("cancel", job))
+        self.disarm()
+        self.assert_repeated("rolled-back")
+        self.assert_voters(1)
+        self.said("cancel", job)
+
+    def test_failure_before_the_crash(self):
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
+        self.arm("undo.applied kill")
+        self.add_in_window(expect=ROLLED_BACK)
+        self.assert_not_repeated(None)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "test-util.h"
+
+#include "dhetcdd/job-repetition.h"
+
+#define HALF_OF_WINDOW 1000U
+
+typedef struct Case {
+        const char *why; /* a part of the reason; NULL if the job is repeated */
+        RepetitionFacts facts;
+        JobOptions options;
+        JobNotes notes;
+        RecoveryNote recovery;
+} Case;
+
+/* Completes the case to a job whose worker has crashed, and whose recovery has finished. */
+static bool decide(Case c, const char **ret_why) {
+        c.recovery.repeat_until = HALF_OF_WINDOW;
+        c.notes.interrupted = c.notes.interrupted ?: INTERRUPTED_WORKER;
+        c.notes.recovery = &c.recovery;
+        c.facts.options = &c.options;
+        c.facts.notes = &c.notes;
+        return repetition_is_due(&c.facts, ret_why);
+}
+
+static void test_interrupted_job(void **state) {
+        const Case cases[] = {
+                { NULL },
+                { NULL, .notes.interrupted = INTERRUPTED_HOST },
+                { NULL, .facts.now = HALF_OF_WINDOW },
+                { NULL, .facts.turned_off = true },
+                { NULL, .options.ssh_agent = "/tmp/agent" },
+                { "window", .facts.now = HALF_OF_WINDOW + 1 },
+                { "RepeatAfterOutage=no", .facts.turned_off = true, .options.installer_dir = "/opt/installer" },
+                { "ssh agent", .options.ssh_agent = "/tmp/agent", .notes.interrupted = INTERRUPTED_HOST },
+                { "stopped or canceled", .facts.stopped = true },
+                { "itself a repetition", .options.repeats = "0123abcd" },
+                { "requested another job", .facts.other_job = true },
+                { "another host", .facts.taken_over = true },
+                { "another host", .notes.takeover = &(TakeoverNote){ .by = "10.0.0.2" } },
+                { "another host", .notes.ended_by = "4567cdef" },
+                { "stopped its worker", .recovery.worker_stopped = true },
+                { "stuck", .recovery.was_stuck = true },
+                { "removed the old member", .recovery.removed_member = true },
+                { "left out", .recovery.left_out = true },
+                { "upgrade", .recovery.upgrade = true },
+                { "services", .recovery.may_not_start = true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                const char *why;
+
+                assert_int_equal(decide(cases[i], &why), !cases[i].why);
+                assert_non_null(strstr(why ?: "repeated", cases[i].why ?: "repeated"));
+        }
+}
+
+static void test_no_reason_is_given_unless_expected(void **state) {
+        const JobNotes failed_by_itself = { .recovery = &(RecoveryNote){ .repeat_until = HALF_OF_WINDOW } };
+        const char *why;
+
+        assert_false(repetition_is_due(&(RepetitionFacts){ &(JobOptions){}, &failed_by_itself }, &why));
+        assert_null(why);
+
+        assert_false(decide((Case){ .recovery.complete = true }, &why));
+        assert_null(why);
+}
+
+static void test_missing_note_allows_nothing(void **state) {
+        const JobNotes notes = { .interrupted = INTERRUPTED_WORKER };
+        const char *why;
+
+        assert_false(repetition_is_due(&(RepetitionFacts){ &(JobOptions){}, &notes }, &why));
+        assert_non_null(why);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_interrupted_job),
+                cmocka_unit_test(test_no_reason_is_given_unless_expected),
+                cmocka_unit_test(test_missing_note_allows_nothing),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
