@@ -2,7 +2,8 @@
 # The real worker, connected to a model of the hosts and etcd. See README.md.
 simulation_args = []
 foreach name : ['clock_gettime', 'time', 'poll', '__poll_chk', 'sleep', 'fsync', 'flock', 'sd_bus_open_system',
-    'sd_bus_message_new_method_call', 'sd_journal_sendv', 'sd_journal_sendv_with_location', 'PEM_read_bio_X509_AUX']
+    'sd_bus_message_new_method_call', 'sd_journal_sendv', 'sd_journal_sendv_with_location', 'PEM_read_bio_X509_AUX',
+    'main']
   simulation_args += '-Wl,--wrap=' + name
 endforeach
 
@@ -13,8 +14,10 @@ if not get_option('tests').disabled() and python.found() and cc.sizeof('long') =
   # replace the files of the same name in src.
   simulated_worker = executable('simulated-worker',
     'worker/grpc-transport.c', 'worker/host-connection.c', 'worker/run-installer.c', 'worker/threads.c',
-    'worker/certificate-cache.c', 'worker/model.c', 'worker/system.c',
+    'worker/certificate-cache.c', 'worker/daemon.c', 'worker/model.c', 'worker/system.c',
     objects : dhetcd_worker.extract_all_objects(recursive : false),
+    link_with : static_library('simulated-daemon', '../../src/dhetcdd/job.c', '../../src/dhetcdd/job-repetition.c',
+      dependencies : [traits, txn]),
     link_args : simulation_args,
     dependencies : kinds)
 

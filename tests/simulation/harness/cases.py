@@ -9,7 +9,7 @@ from typing import NamedTuple
 from model import SECOND, Violation, local
 from model.site import SCENARIOS, Site
 
-from . import judge, sandbox, selection, services
+from . import judge, repetition, sandbox, selection, services
 from .calls import Call
 from .faults import FAULTS
 from .job import Job
@@ -22,6 +22,7 @@ class Result(NamedTuple):
     exceptions: frozenset[str] = frozenset()
     down_because: str | None = None  # the exception under which the configuration server stays stopped
     delay: tuple[bool, int] | None = None  # whether the nodes were added, and services.start_delay()
+    after_crash: str | None = None  # the result of repetition.check()
 
 
 def parse(case: str) -> tuple[str, dict[str, str]]:
@@ -53,7 +54,11 @@ def finish(job: Job, case: str) -> Result:
         outcome, delay = local.logged_outcome(), services.start_delay(job)
         down_because = services.explain_outage(job, outcome)
         exceptions = frozenset(judge.check(job))
-        return Result(case, None, exceptions, down_because, (job.site.nodes_vote(), delay) if delay else None)
+        delay_result = (job.site.nodes_vote(), delay) if delay else None
+        after_crash = repetition.check(job, str(outcome))
+        if after_crash not in (None, repetition.SUCCEEDED):
+            judge.require_in_manual(str(after_crash))
+        return Result(case, None, exceptions, down_because, delay_result, after_crash)
     except Violation as violation:
         return Result(case, str(violation))
 

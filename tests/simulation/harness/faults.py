@@ -137,6 +137,17 @@ def stay_off(network: Network, call: Call) -> Json:
     return reply
 
 
+def may_precede_obstacle(site: Site, call: Call) -> bool:
+    """repetition.py decides what happens between the two jobs."""
+    return site.scenario == SCENARIOS["grow"] and call.method == "copy" and not site.etcd.outage.since
+
+
+def lose_last_server(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    network.etcd.outage = Outage(len(network.site.deephaven.servers), network.etcd.now, network.etcd.now + FOREVER)
+    return reply
+
+
 def stop_service(network: Network, call: Call) -> Json:
     reply = network.deliver(call)
     network.site.deephaven.stop_controller()
@@ -307,6 +318,9 @@ FAULTS = {
     "monit-forgets": Fault("short", lambda site, call: call.method == "start", forget_start),
     "crash-for-hours": Fault("signal", lambda site, call: site.scenario.bare and call.is_installer_phase(), stay_off,
                              SIGKILL),
+    "crash-host-late": Fault("signal", may_precede_obstacle, lose_last_server, SIGKILL),
+    **{f"crash-{when}-{obstacle}": Fault("signal", may_precede_obstacle, signal=SIGKILL)
+       for when in ("then", "later") for obstacle in ("edit", "install", "run", "stop", "wait")},
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
     "person-stops-all": Fault("short", lambda site, call: site.deephaven.is_half_started(), stop_configuration_server),

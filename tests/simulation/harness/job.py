@@ -75,8 +75,9 @@ class Job:
 
     def start_worker(self, verb: str) -> None:
         self.trace(f"dhetcd-worker {verb}")
+        worker = Worker(self.binary, verb, self.site.etcd.now, after_kill=self.killed)
         self.stage, self.killed = verb, False
-        self.follow(Worker(self.binary, verb, self.site.etcd.now))
+        self.follow(worker)
 
     def next_verb(self) -> str | None:
         if self.calls and not local.logged_outcome():

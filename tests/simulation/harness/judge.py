@@ -10,6 +10,10 @@ SETTLE_TIME = 40 * SECOND  # Every short fault is over after this time.
 MANUAL = (TREE / "contrib/docs/guarantees.md").read_text()
 
 
+def require_in_manual(exception: str) -> None:
+    require(f"| `{exception}` |" in MANUAL, f"the manual lacks the exception {exception}")
+
+
 def recover_after_outage(job: Job) -> str:
     """A stuck job has to end by itself once the outage is over. dhetcd-recover.timer starts this worker."""
     started = job.site.deephaven.started_by_job()
@@ -38,7 +42,7 @@ def check(job: Job) -> set[str]:
     job.network.pass_time(SETTLE_TIME)
     exceptions = outcomes.check(job, outcome) | services.check(job, outcome)
     for name in exceptions:
-        require(f"\n| `{name}` |" in MANUAL, f"the manual lacks the exception {name}")
+        require_in_manual(name)
     summary.check(job, outcome)
 
     if outcome == "stuck":

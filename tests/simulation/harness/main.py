@@ -91,6 +91,13 @@ def show_downtime(results: list[Result]) -> None:
             print(f"{max(delays)[0] // SECOND:6} s is the longest delay by a lost host if {when}: {max(delays)[1]}")
 
 
+def show_repetitions(results: list[Result]) -> None:
+    """Prints how the scheduled jobs end that have met nothing but one crash."""
+    ends = collections.Counter(r.after_crash for r in results if r.after_crash and r.case.endswith("crash"))
+    for end, count in sorted(ends.items()):
+        print(f"{count:6} of {ends.total()} scheduled jobs with one crash: {end}")
+
+
 def check_cases(binary: int, args: argparse.Namespace) -> bool:
     started = time.monotonic()
     results = list(dict.fromkeys(result for part in run_sweeps(choose(binary, args), args.jobs) for result in part))
@@ -99,6 +106,7 @@ def check_cases(binary: int, args: argparse.Namespace) -> bool:
     for exception, count in sorted(collections.Counter(name for r in results for name in r.exceptions).items()):
         print(f"{count:6} cases need the exception {exception}")
     show_downtime(results)
+    show_repetitions(results)
 
     faults = collections.Counter(result.case.count(",") for result in results)
     print(f"simulation: {len(results)} cases ran in {time.monotonic() - started:.0f} s, {faults[1]} with one fault and "

@@ -7,7 +7,7 @@ import shutil
 import signal
 import subprocess
 
-from model import JOB, Json, local
+from model import Json, local
 
 TIMEOUT = 120  # real seconds for one message
 RUNTIME_DIRECTORY = str(local.STATE / "runtime")  # There it is restored after a branch.
@@ -19,17 +19,19 @@ def on_alarm(number: int, frame: object) -> None:
 
 
 class Worker:
-    def __init__(self, binary: int, verb: str, now: int) -> None:
+    def __init__(self, binary: int, verb: str, now: int, after_kill: bool = False) -> None:
         """The binary is passed as a descriptor, because the sandbox may hide its directory."""
         environment = {name: os.environ[name] for name in PASSED_ON if name in os.environ}
         environment |= {"SIMULATION_USEC": str(now), "RUNTIME_DIRECTORY": RUNTIME_DIRECTORY}
+        if after_kill:  # as systemd tells an ExecStopPost= command
+            environment |= {"SERVICE_RESULT": "signal", "EXIT_STATUS": "KILL"}
         for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS"):  # Their usual exit status is that of a refused job.
             environment[name] = f"{os.environ.get(name, '')}:exitcode=99"
         shutil.rmtree(RUNTIME_DIRECTORY, ignore_errors=True)
         os.mkdir(RUNTIME_DIRECTORY)
         signal.signal(signal.SIGALRM, on_alarm)
-        self.process = subprocess.Popen([f"/proc/self/fd/{binary}", verb, JOB], pass_fds=[binary], env=environment,
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.process = subprocess.Popen([f"/proc/self/fd/{binary}", verb, local.JOB], pass_fds=[binary],
+                                        env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
     def send(self, message: Json) -> None:
         os.write(self.process.stdin.fileno(), json.dumps(message).encode() + b"\n")

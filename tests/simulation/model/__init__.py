@@ -7,7 +7,6 @@ Json = dict[str, Any]
 
 SECOND = 1_000_000  # all times are in microseconds
 FOREVER = 10**9 * SECOND
-JOB = "0123abcd"
 CONFIGURATION_ID = "c1a2b3c4d"  # the name that Deephaven gives the cluster
 
 

@@ -36,6 +36,7 @@ class Server:
     version: str = VERSION  # empty on a host without Deephaven
     has_etcd: bool = True
     monit_runs: bool = True
+    runs_installer: bool = False  # A person has started master_install.sh there.
     monit_stops: bool = False  # The installer stops monit together with the services.
     command: tuple[int, int] = (0, 0)  # when a command of a failed installer run has started, and when it ends
     endpoints: tuple[int, ...] = ()  # only for a server outside the cluster, whose client files the installer writes
@@ -47,7 +48,8 @@ class Server:
         processes = [{"name": name, "status": s.status(now), "running": s.status(now) == "OK", "stopped": not s.started,
                       "starting": s.status(now) == "Initializing", "active": not s.passive, "pid": s.pid(),
                       "dated": bool(s.started), "began_usec": s.started} for name, s in self.services.items()]
-        installation = {"version": f"/usr/illumon/{self.version}", "admin": "irisadmin", "now_usec": now}
+        installation = {"version": f"/usr/illumon/{self.version}", "admin": "irisadmin", "now_usec": now,
+                        "runs_installer": self.runs_installer}
         if self.version and not self.monit_runs:
             return {**installation, "answered": False, "monit_down": True, "error": "monit is not running",
                     "processes": []}

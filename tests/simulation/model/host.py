@@ -8,7 +8,7 @@ import hashlib
 import json
 from typing import NamedTuple
 
-from . import JOB, SECOND, Json, Refusal, address_of, certificates, facts, initial_cluster, local, number_of, require
+from . import SECOND, Json, Refusal, address_of, certificates, facts, initial_cluster, local, number_of, require
 from .deephaven import Deephaven
 from .etcd import Cluster
 
@@ -45,7 +45,8 @@ class Host:
         self.busy_until = 0  # Another job holds the lock until then.
         self.etcd_was_stopped = False  # by the installer, and not started since
 
-        # What the host records about the job:
+        # What the host records about the last job that has locked it:
+        self.job = local.JOB
         self.lock: Json = {}
         self.knows_plan = False
         self.snapshots: dict[str, Files] = {}  # by step, oldest first
@@ -57,9 +58,9 @@ class Host:
     def serve(self, method: str, request: Json) -> Json:
         require(method in self.METHODS, f"the model lacks the Host method {method}")
         if method in (*CHANGING, "Snapshot", "Deliver") and not self.lock:
-            raise Refusal(f"job {JOB} has not locked this host")
+            raise Refusal(f"job {local.JOB} has not locked this host")
         if method in CHANGING and self.undone:
-            raise Refusal(f"job {JOB} is being rolled back on this host")
+            raise Refusal(f"job {local.JOB} is being rolled back on this host")
         key = (request.get("step", ""), method + request.get("verb", ""))
         if method in REPLAYED and key in self.completed:
             return {}
@@ -96,8 +97,10 @@ class Host:
 
     def take_lock(self, request: Json) -> None:
         """The worker repeats this call whenever its plan has changed, so that any host could take the job over."""
+        if request["job"] != self.job:
+            self.job, self.outcome, self.knows_plan, self.snapshots = request["job"], None, False, {}
         if self.outcome and not self.lock and not request.get("reopen"):
-            raise Refusal(f"job {JOB} has already ended on this host")
+            raise Refusal(f"job {local.JOB} has already ended on this host")
         self.lock = {"job": request["job"], "coordinator": request["coordinator"]}
         self.knows_plan = self.knows_plan or "plan" in request
         if self.number == local.HOST:

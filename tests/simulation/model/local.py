@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The files on the job's host that the worker reads directly. Call these functions only inside the sandbox."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -8,10 +9,11 @@ import shutil
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from . import JOB, Json, address_of, client_url
+from . import Json, address_of, client_url
 
 HOST = 1
 STATE = pathlib.Path("/var/lib/dhetcd")
+JOB = "0123abcd"  # job_selected() changes this ID, and the next three paths
 JOB_DIRECTORY = STATE / "jobs" / JOB
 LOG = JOB_DIRECTORY / "log.jsonl"
 RECORDS = STATE / "host" / JOB
@@ -23,6 +25,19 @@ INSTALLER = STATE / "installer"
 INSTALLED_CNF = STATE / "installed.cnf"
 VERSIONS = STATE / "illumon"
 LINKS = {"/etc/sysconfig/deephaven/cluster.cnf": INSTALLED_CNF, "/usr/illumon": VERSIONS}
+
+
+@contextlib.contextmanager
+def job_selected(job: str) -> Iterator[None]:
+    """Makes the other functions, and new workers, deal with another job."""
+    global JOB, JOB_DIRECTORY, LOG, RECORDS
+    before = JOB, JOB_DIRECTORY, LOG, RECORDS
+    JOB, JOB_DIRECTORY, RECORDS = job, JOB_DIRECTORY.with_name(job), RECORDS.with_name(job)
+    LOG = JOB_DIRECTORY / LOG.name
+    try:
+        yield
+    finally:
+        JOB, JOB_DIRECTORY, LOG, RECORDS = before
 
 
 def write(path: pathlib.Path, data: bytes) -> None:

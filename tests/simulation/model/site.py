@@ -122,6 +122,13 @@ class Site:
         self.deephaven.version, self.deephaven.first_stop = self.installer.version, 0
         self.installer = Installer(self.deephaven, self.hosts, self.installer.version, self.scenario.leaves)
 
+    def begin_repetition(self) -> None:
+        """Makes the rules about the installer and the services apply to a second job alone."""
+        self.etcd.backed_up = False
+        self.installer.runs, self.installer.runs_of_step = [], []
+        for service in self.deephaven.services().values():
+            service.started_by_job = service.stopped_again = False
+
     def nodes_vote(self) -> bool:
         """Returns whether the job has passed its point of no return. For a removal, that is the removal itself."""
         if not self.nodes:
