@@ -4,13 +4,13 @@
 
 #include "basic/digest.h"
 #include "disk/history/history.h"
-#include "disk/installer-run.h"
 #include "engine/aftermath.h"
 #include "engine/window.h"
 #include "folder.h"
+#include "inspect/installation.h"
 #include "install.h"
+#include "may-run.h"
 #include "processes/hands-off.h"
-#include "run-script.h"
 #include "state.h"
 
 /* Returns the SHA-256 of the installer's cluster.cnf, or NULL if the job has no such file or cannot read it. */
@@ -153,6 +153,7 @@ void repetition_accept_edit(Work *w, const char *before, const char *after) {
 }
 
 static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, size_t n) {
+        _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_free_ char *installed = installed_cnf_stamp();
         const FirstJob *first = load_first_job(w);
         const RecoveryNote *recovery = first->job.recovery;
@@ -174,7 +175,8 @@ static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, siz
 
         if (installer_state(w)->may_upgrade)
                 return "the installer may install another version of Deephaven";
-        if (now_real() > recovery->repeat_until && !install_last_run_is_awaited(w))
+        if (now_real() > recovery->repeat_until &&
+            !deephaven_awaits_last_run(/* first_run_started= */ false, installation_is_unfinished(&run), hosts, n))
                 return "too little of the maintenance window is left";
         return NULL;
 }
