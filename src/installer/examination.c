@@ -243,6 +243,28 @@ int install_examine(Work *w, Error **reterr) {
 
 /* ---- the installer and the cluster ---- */
 
+int install_examine_before(Work *w, int (*examine)(Work *w, Error **reterr), Error **reterr) {
+        int r;
+
+        installer_state(w)->before_installer = true;
+        r = examine(w, reterr);
+        installer_state(w)->before_installer = w->request->kind->rehearses;
+        return r;
+}
+
+bool install_is_examining(const Work *w) {
+        return installer_state(w)->before_installer;
+}
+
+int install_note_cluster(Work *w, Error **reterr) {
+        InstallerState *state = installer_state(w);
+
+        state->members_before = TAKE_PTR(w->roster.examined);
+        if (!state->members_before || state->may_upgrade)
+                return 0;
+        return NOTE(w, install_notes, reinstalls_for, ID_TEXT(state->members_before->cluster_id), reterr);
+}
+
 int install_examine_directory(Work *w, Error **reterr) {
         _cleanup_(installer_done) Installer i = {};
         int r;

@@ -342,10 +342,6 @@ static int abandon(void *world, Error **reterr) {
 #define NOT_BY_TIMER "a timer does not run the installer for nodes that are already members"
 #define RUNS_NEXT "cluster.cnf is edited in the next step"
 
-static bool first_run_is_left_out(const Work *w) {
-        return NOTES(w, install_notes).first_run_left_out;
-}
-
 static const char *explain_single_run(const Work *w) {
         if (w->request->old)
                 return "the new node is ready, so the installer runs only after the replacement";
@@ -367,7 +363,7 @@ static void forget_examination(Work *w) {
 }
 
 static int prepare_check(void *world, Error **reterr) {
-        if (first_run_is_left_out(world))
+        if (install_skips_first_run(world))
                 return 1;
 
         skip_step(reterr, RUNS_NEXT);
@@ -393,7 +389,7 @@ static int prepare_apply(void *world, Error **reterr) {
 }
 
 static void prepare_foresee(void *world, StepForecast *f) {
-        f->skipped = !first_run_is_left_out(world);
+        f->skipped = !install_skips_first_run(world);
         f->why = f->skipped ? RUNS_NEXT : "a rollback undoes this edit, unless the job is interrupted";
 }
 
@@ -414,7 +410,7 @@ static int install_check(void *world, Error **reterr) {
                 skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
                 return 0;
         }
-        if (first_run_is_left_out(w)) {
+        if (install_skips_first_run(w)) {
                 skip_step(reterr, explain_single_run(w));
                 return 0;
         }
@@ -465,7 +461,7 @@ static void install_foresee(void *world, StepForecast *f) {
         f->skipped = NOTES(world, install_notes).complete;
         f->runs_installer = !f->skipped;
         f->why = f->skipped ? "the installation is complete" : INSTALLER_IS_NOT_COUNTED;
-        if (first_run_is_left_out(world))
+        if (install_skips_first_run(world))
                 *f = (StepForecast){ .skipped = true, .why = explain_single_run(world) };
 }
 
@@ -480,7 +476,8 @@ const Step step_install = {
 
 static int left(const Work *w, int error, const Error *cause, Error **reterr) {
         return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s",
-                    first_run_is_left_out(w) && NOTES(w, job_notes).installer_began_usec == 0 ? "run" : "finish", cause,
+                    install_skips_first_run(w) && NOTES(w, job_notes).installer_began_usec == 0 ? "run" : "finish",
+                    cause,
                     advise_job(/* host= */ NULL, "Run the installer, which may stop Deephaven",
                                &(JobCommand){ "install", w->request->options }));
 }

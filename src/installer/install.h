@@ -17,12 +17,19 @@ int install_examine(Work *w, Error **reterr) _must_check_;
  * depend on whether the old member is alive. install_examine_cluster() runs those checks later. */
 int install_examine_directory(Work *w, Error **reterr) _must_check_;
 
+/* Runs an examination of the cluster that leaves out what the installer will provide. install_is_examining() returns
+ * whether the checks are of that kind. In a rehearsal they stay so, because no installer runs. */
+int install_examine_before(Work *w, int (*examine)(Work *w, Error **reterr), Error **reterr) _must_check_;
+bool install_is_examining(const Work *w);
+
 /* After the examination of the cluster: fails if cluster.cnf will not have the members that the job leaves, decides
  * how often the installer runs, and says what it will do to Deephaven. */
 int install_examine_cluster(Work *w, Error **reterr) _must_check_;
 
-/* Returns a sentence on how often the installer runs, once install_examine_cluster() has decided that. */
+/* These return what install_examine_cluster() has decided. The first is a sentence on how often the installer runs. */
 const char *install_describe_runs(const Work *w);
+bool install_skips_first_run(const Work *w);
+bool install_may_upgrade(const Work *w);
 
 /* The last check of an addition: queries every node, and looks for obstacles such as a scheduled reboot. A plan or a
  * rehearsal also names the nodes whose processes the job would not know. */
@@ -32,9 +39,9 @@ int install_examine_nodes(Work *w, Error **reterr) _must_check_;
  * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
-/* Records that the job only reinstalls the current version, if that is so. A recovery needs this fact, and the ID of
- * the examined cluster, to start the services. */
-int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) _must_check_;
+/* Keeps the member list of the examination. If the job only reinstalls the current version, it also records that with
+ * the ID of the cluster, which a recovery needs to start the services. */
+int install_note_cluster(Work *w, Error **reterr) _must_check_;
 
 /* For Plan.after_rollback and Plan.missing_after_takeover. */
 void install_undo_cnf(Work *w);

@@ -436,11 +436,3 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
 
         return run_and_repeat(w, &run, reterr);
 }
-
-/* ---- after the runs ---- */
-
-int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) {
-        if (installer_state(w)->may_upgrade)
-                return 0;
-        return NOTE(w, install_notes, reinstalls_for, ID_TEXT(cluster_id), reterr);
-}

@@ -203,3 +203,11 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
 const char *install_describe_runs(const Work *w) {
         return NOTES(w, install_notes).runs;
 }
+
+bool install_skips_first_run(const Work *w) {
+        return NOTES(w, install_notes).first_run_left_out;
+}
+
+bool install_may_upgrade(const Work *w) {
+        return installer_state(w)->may_upgrade;
+}

@@ -52,7 +52,7 @@ typedef struct InstallNotes {
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *cluster_unknown;           /* why install_query_cluster() failed last */
-        const char *reinstalls_for;            /* see install_note_reinstallation() */
+        const char *reinstalls_for;            /* see install_note_cluster() */
         const char *old_node;                  /* the label of the replaced member in cluster.cnf; see old-node.h */
         bool first_run_left_out;               /* the installer is to run only after the addition */
         const char *installs;                  /* as in PlanAnswer, like the next one */

@@ -17,7 +17,7 @@
 #include "preflight.h"
 #include "installer/cnf-members.h"
 #include "installer/folder.h"
-#include "installer/state.h"
+#include "installer/install.h"
 
 #define ALREADY_MEMBERS "the nodes are already members of the cluster"
 #define NUMBER_MAX 99U /* in a member's name */
@@ -303,7 +303,7 @@ static int plan_old(Work *w, const HostFacts *own, View *v, Error **reterr) {
          * member that was alive then has to be healthy like any other. A dead one is not waited for again, because
          * Deephaven may be down by now. */
         was_dead = etcd_id_from_text(NOTES(w, engine_notes).dead_member) == old->id;
-        if (w->request->kind->runs_installer && !installer_state(w)->before_installer && !was_dead &&
+        if (w->request->kind->runs_installer && !install_is_examining(w) && !was_dead &&
             !streq(w->request->nodes[0], w->request->old))
                 return 0;
 

@@ -13,7 +13,6 @@
 #include "kinds/add/add.h"
 #include "kinds/add/traits.h"
 #include "installer/install.h"
-#include "installer/state.h"
 
 #define EXAMINATIONS_MAX 3U
 
@@ -137,9 +136,7 @@ static int grow_examine_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        installer_state(w)->before_installer = true;
-        r = examine_cluster(w, reterr);
-        installer_state(w)->before_installer = false;
+        r = install_examine_before(w, examine_cluster, reterr);
         if (r < 0)
                 return r;
         if (r > 0 && w->request->options.timer)
@@ -158,10 +155,7 @@ static int grow_examine_apply(void *world, Error **reterr) {
                 return r;
 
         client_servers_check_before(w);
-        installer_state(w)->members_before = TAKE_PTR(w->roster.examined);
-        if (!installer_state(w)->members_before)
-                return 0;
-        return install_note_reinstallation(w, installer_state(w)->members_before->cluster_id, reterr);
+        return install_note_cluster(w, reterr);
 }
 
 const Step step_examine = {

@@ -11,7 +11,6 @@
 #include "installer/install.h"
 #include "problems.h"
 #include "state.h"
-#include "installer/state.h"
 
 #define MIB (1024.0 * 1024.0)
 
@@ -81,7 +80,7 @@ int estimate_check_transfer(Work *w, Error **reterr) {
 static unsigned count_installer_runs(const Work *w) {
         if (!install_describe_runs(w))
                 return 0;
-        return NOTES(w, install_notes).first_run_left_out ? 1 : 2;
+        return install_skips_first_run(w) ? 1 : 2;
 }
 
 int estimate_report(Work *w, bool restarts, Error **reterr) {

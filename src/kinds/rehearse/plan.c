@@ -18,7 +18,6 @@
 #include "scratch.h"
 #include "state.h"
 #include "unready.h"
-#include "installer/state.h"
 
 #define SCRATCH_GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
 
@@ -116,6 +115,10 @@ static const Examination examination = {
         .conclude = try_members,
 };
 
+static int examine_cluster(Work *w, Error **reterr) {
+        return examine_apply(w, reterr);
+}
+
 /* With the installer, these are the checks of the first step of "grow". */
 static int examine_all(Work *w, Error **reterr) {
         int r;
@@ -127,8 +130,7 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        installer_state(w)->before_installer = true;
-        r = examine_apply(w, reterr);
+        r = install_examine_before(w, examine_cluster, reterr);
         if (r < 0)
                 return r;
 
@@ -136,7 +138,7 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (installer_state(w)->may_upgrade)
+        if (install_may_upgrade(w))
                 problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may install");
         return install_examine_nodes(w, reterr);
 }
