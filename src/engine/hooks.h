@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The places where the engine calls src/installer, the layer above it. They apply to all job types, because a job that
+/* The places where the engine calls src/hooks, a layer above it. They apply to all job types, because a job that
  * does not run the Deephaven installer also reports on Deephaven. No member may be NULL. */
 
 #include "txn/txn.h"

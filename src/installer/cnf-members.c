@@ -3,14 +3,14 @@
 #include "cnf-members.h"
 
 #include "basic/advice.h"
-#include "installer/member-query.h"
-#include "installer/ending/job-site.h"
+#include "site/member-query.h"
+#include "site/job-site.h"
 #include "engine/retry.h"
 #include "guidance/next-steps-text.h"
 #include "install.h"
 #include "outcome.h"
-#include "state.h"
-#include "node-queries.h"
+#include "site/state.h"
+#include "site/node-queries.h"
 
 #define CANNOT_PASS "cannot pass " INSTALLER_EXPECTED
 

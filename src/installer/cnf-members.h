@@ -5,7 +5,7 @@
  * before that check, so jobs compare the two in advance. */
 
 #include "deephaven/installer.h"
-#include "installer/cnf-status.h"
+#include "site/cnf-status.h"
 
 /* For an addition. Fails if the file will not list the members that the job leaves. */
 int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) _must_check_;

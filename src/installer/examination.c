@@ -6,16 +6,16 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
-#include "installer/member-query.h"
-#include "folder.h"
+#include "site/member-query.h"
+#include "site/folder.h"
 #include "inspect/installation.h"
 #include "install.h"
-#include "installer-ssh.h"
-#include "old-node.h"
+#include "site/installer-ssh.h"
+#include "site/old-node.h"
 #include "outcome.h"
 #include "pending.h"
-#include "run-script.h"
-#include "state.h"
+#include "master-install.h"
+#include "site/state.h"
 
 #define JAVA_TIMEOUT (60 * USEC_PER_SEC)
 

@@ -3,7 +3,7 @@
 
 /* All that can be known of the installer without running it. install.h has the functions for other kinds. */
 
-#include "run-installer.h"
+#include "site/program.h"
 
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) _must_check_;
@@ -11,7 +11,7 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) _mu
 /* Repeats the checks of the job's first step, just before the installer may stop Deephaven. */
 int install_examine_again(Work *w, Error **reterr) _must_check_;
 
-/* ---- runs.c ---- */
+/* ---- run-count.c ---- */
 
 /* Decides, notes and announces how often the installer runs. The examination has judged the new nodes. */
 int runs_decide(Work *w, const Installer *i, Error **reterr) _must_check_;
@@ -31,7 +31,7 @@ int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) _must
 /* Refuses the job, or warns, if something is known that would make it fail while Deephaven is stopped. */
 int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **reterr) _must_check_;
 
-/* ---- every-node.c ---- */
+/* ---- service-baseline.c ---- */
 
 /* Notes what monit monitors on every node before the job changes anything. "dhetcd install" has no earlier step, so for
  * that job this also calls obstacles_check(). */

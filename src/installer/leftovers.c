@@ -6,9 +6,8 @@
 
 #include "basic/threads.h"
 #include "disk/installer-run.h"
-#include "installer-ssh.h"
-#include "node-replies.h"
-#include "processes/login.h"
+#include "site/installer-ssh.h"
+#include "site/node-replies.h"
 #include "systemd/host-state.h"
 #include "inspect/cnf-match.h"
 

@@ -7,7 +7,7 @@
 #include "engine/retry.h"
 #include "guidance/next-steps.h"
 #include "inspect/hazards.h"
-#include "state.h"
+#include "site/state.h"
 
 #define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
 

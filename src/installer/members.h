@@ -3,9 +3,9 @@
 
 /* The installer may stop an etcd member, for example if monit supervises etcd. The job starts such a member once. */
 
-#include "installer/processes/ask.h"
+#include "services/ask.h"
 #include "inspect/view.h"
-#include "run-installer.h"
+#include "site/program.h"
 
 typedef struct MembersBefore {
         ProcessHosts hosts;

@@ -4,13 +4,13 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
-#include "installer/member-query.h"
+#include "site/member-query.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
 #include "install.h"
-#include "installer-ssh.h"
-#include "node-queries.h"
-#include "state.h"
+#include "site/installer-ssh.h"
+#include "site/node-queries.h"
+#include "site/state.h"
 
 /* ---- a run up to the check of etcd ---- */
 

@@ -4,9 +4,9 @@
 /* Judges a run of master_install.sh by its exit status, and by the state that it has left. */
 
 #include "members.h"
-#include "run-installer.h"
+#include "site/program.h"
 #include "engine/history/verdicts.h"
-#include "program-end.h"
+#include "site/program-end.h"
 
 #define INSTALLER_EXPECTED "etcd_configure.sh.setup_check"
 

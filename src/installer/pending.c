@@ -3,8 +3,8 @@
 #include "pending.h"
 
 #include "basic/advice.h"
-#include "folder.h"
-#include "state.h"
+#include "site/folder.h"
+#include "site/state.h"
 
 static bool is_edit_of_job(const Work *w, const CnfChange *change) {
         return w->request->kind->adds && cnf_change_is_routine(change, w->request->options.all_roles);

@@ -6,10 +6,10 @@
 
 #include "basic/failpoint.h"
 #include "engine/retry.h"
-#include "installer-ssh.h"
-#include "processes/conclude.h"
-#include "processes/start-facts.h"
-#include "state.h"
+#include "site/installer-ssh.h"
+#include "services/conclude.h"
+#include "services/start-facts.h"
+#include "site/state.h"
 #include "systemd/unit-run.h"
 
 #define SILENCE_MINUTES 15U

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "run-installer.h"
+#include "site/program.h"
 
 /* Like program_run(), but sends a notification if the program is silent for long or overruns the maintenance window. A
  * silent program is ended with -ETIME if waiting would only keep Deephaven down. */

@@ -6,12 +6,13 @@
 #include "disk/history/history.h"
 #include "engine/aftermath.h"
 #include "engine/window.h"
-#include "folder.h"
+#include "site/folder.h"
 #include "inspect/installation.h"
 #include "install.h"
-#include "may-run.h"
-#include "processes/hands-off.h"
-#include "state.h"
+#include "start-rules.h"
+#include "services/first-job.h"
+#include "services/hands-off.h"
+#include "site/state.h"
 
 /* Returns the SHA-256 of the installer's cluster.cnf, or NULL if the job has no such file or cannot read it. */
 static const char *digest_edited_cnf(const Work *w, char buffer[static DIGEST_HEX_SIZE]) {
@@ -60,72 +61,6 @@ void repetition_note_recovery(Work *w, TxnState state) {
 
 /* ---- the second job ---- */
 
-/* The notes of the first job. They are empty if its log cannot be read. */
-typedef struct FirstJob {
-        JobNotes job;
-        InstallNotes install;
-} FirstJob;
-
-static const FirstJob *load_first_job(const Work *w) {
-        InstallerState *state = installer_state(w);
-        const char *id = w->request->options.repeats;
-
-        if (state->first_job)
-                return state->first_job;
-
-        state->first_job = pool_calloc(&state->cnf_pool, 1, sizeof(FirstJob));
-        txn_load_notes(DHETCD_JOBS_DIR, id, job_notes_type(), &state->cnf_pool, &state->first_job->job);
-        txn_load_notes(DHETCD_JOBS_DIR, id, install_notes_type(), &state->cnf_pool, &state->first_job->install);
-        return state->first_job;
-}
-
-/* Returns the service as it was before the first job, or NULL if it was not running then. */
-static const DeephavenProcess *find_earlier(const FirstJob *first, const char *host, const char *name) {
-        FOREACH_ITEM (before, &first->install, deephaven_before) {
-                const DeephavenProcess *process = deephaven_find_process(before, name);
-
-                if (streq(before->host, host) && process && process_is_alive(process))
-                        return process;
-        }
-        return NULL;
-}
-
-/* Returns whether the first job's installer may have stopped the service, and that job has neither started it nor seen
- * it running since. */
-static bool was_left_stopped(const FirstJob *first, const char *host, const char *name) {
-        if (first->job.installer_began_usec == 0)
-                return false;
-
-        FOREACH_ITEM (service, &first->install, handled_services)
-                if (streq(service->host, host) && streq(service->name, name))
-                        return false;
-        return true;
-}
-
-void repetition_inherit_services(const Work *w, DeephavenFacts *host) {
-        if (!w->request->options.repeats)
-                return;
-
-        FOREACH_ITEM (process, host, processes) {
-                const DeephavenProcess *earlier = find_earlier(load_first_job(w), host->host, process->name);
-
-                if (earlier && process->stopped && was_left_stopped(load_first_job(w), host->host, process->name))
-                        *process = *earlier;
-        }
-}
-
-static const char *find_person_on_host(const FirstJob *first, const DeephavenFacts *host) {
-        if (host->runs_installer)
-                return "somebody else is running the installer";
-
-        FOREACH_ITEM (process, host, processes)
-                if (process_rank(process->name) == RANK_CONFIGURATION && process->stopped &&
-                    find_earlier(first, host->host, process->name) &&
-                    !was_left_stopped(first, host->host, process->name))
-                        return "somebody has stopped the configuration server";
-        return NULL;
-}
-
 /* A host accepts the entry of this job only on top of the history that the job has examined. */
 static bool history_has_changed(const Work *w, const RecoveryNote *recovery) {
         _cleanup_(history_done) History history = {};
@@ -136,7 +71,7 @@ static bool history_has_changed(const Work *w, const RecoveryNote *recovery) {
 }
 
 static const char *expected_edited_cnf(const Work *w) {
-        const RecoveryNote *recovery = load_first_job(w)->job.recovery;
+        const RecoveryNote *recovery = first_job_load(w)->job.recovery;
 
         return installer_state(w)->own_cnf ?: recovery ? recovery->edited_cnf : NULL;
 }
@@ -155,7 +90,7 @@ void repetition_accept_edit(Work *w, const char *before, const char *after) {
 static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, size_t n) {
         _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_free_ char *installed = installed_cnf_stamp();
-        const FirstJob *first = load_first_job(w);
+        const FirstJob *first = first_job_load(w);
         const RecoveryNote *recovery = first->job.recovery;
         char buffer[DIGEST_HEX_SIZE];
         const char *edited = digest_edited_cnf(w, buffer);
@@ -170,8 +105,8 @@ static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, siz
                 return "the installer's " CNF_FILE " has changed since the recovery";
 
         for (size_t i = 0; i < n; i++)
-                if (find_person_on_host(first, hosts + i))
-                        return find_person_on_host(first, hosts + i);
+                if (first_job_find_person(first, hosts + i))
+                        return first_job_find_person(first, hosts + i);
 
         if (installer_state(w)->may_upgrade)
                 return "the installer may install another version of Deephaven";

@@ -20,7 +20,3 @@ int repetition_check(Work *w, const DeephavenFacts *hosts, size_t n, Error **ret
 
 /* Records that the job itself has changed the installer's cluster.cnf from one text to the other. */
 void repetition_accept_edit(Work *w, const char *before, const char *after);
-
-/* Changes a host's entry in the second job's baseline, so that it includes the services that the first job could not
- * start. */
-void repetition_inherit_services(const Work *w, DeephavenFacts *host);

@@ -6,10 +6,10 @@
 #include "basic/digest.h"
 #include "deephaven/secrets.h"
 #include "disk/installer-run.h"
-#include "folder.h"
+#include "site/folder.h"
 #include "install.h"
-#include "run-installer.h"
-#include "state.h"
+#include "site/program.h"
+#include "site/state.h"
 #include "systemd/host-state.h"
 
 #define UNDO_TIMEOUT (5 * 60 * USEC_PER_SEC)

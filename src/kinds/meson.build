@@ -33,7 +33,7 @@ traits = declare_dependency(
   link_with : static_library('traits', 'kinds.c', kind_traits, dependencies : protocol),
   dependencies : protocol)
 
-kinds_needs = [traits, installer]
+kinds_needs = [traits, hooks]
 kinds = declare_dependency(
   link_with : static_library('kinds', 'plans.c', kind_sources, c_args : path_args, dependencies : kinds_needs),
   dependencies : kinds_needs)

@@ -4,7 +4,7 @@
 
 #include <assert.h>
 
-#include "installer/hooks.h"
+#include "hooks/hooks.h"
 
 #define X(name) &plan_##name,
 static const Plan *const plans[] = { KIND_LIST };

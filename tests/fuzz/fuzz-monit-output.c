@@ -7,7 +7,7 @@
 
 #include "basic/string-util.h"
 #include "deephaven/monit-output.h"
-#include "installer/processes/login.h"
+#include "services/login.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = strndup((const char *) data, size);

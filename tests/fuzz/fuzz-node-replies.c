@@ -5,7 +5,7 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "installer/node-replies.h"
+#include "site/node-replies.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = strndup((const char *) data, size);

@@ -7,7 +7,7 @@
 
 #include "basic/string-util.h"
 #include "deephaven/port-test.h"
-#include "installer/ending/server-endpoints.h"
+#include "hooks/server-endpoints.h"
 #include "systemd/scheduled-shutdown.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

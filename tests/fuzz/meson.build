@@ -25,10 +25,10 @@ if get_option('fuzz')
     'last-words' : [[], remote, []],
     'listen-urls' : [[], basic, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
-    'monit-output' : [[], installer, []],
-    'node-replies' : [['../../src/installer/node-replies.c'], protocol, []],
+    'monit-output' : [[], hooks, []],
+    'node-replies' : [['../../src/site/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
-    'port-test' : [[], installer, []],
+    'port-test' : [[], hooks, []],
     'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],
   }

@@ -13,7 +13,7 @@ if not get_option('tests').disabled() and python.found() and cc.sizeof('long') =
   # The linker takes a file from a static library only if it defines a missing symbol. The files in worker/ therefore
   # replace the files of the same name in src.
   simulated_worker = executable('simulated-worker',
-    'worker/grpc-transport.c', 'worker/host-connection.c', 'worker/run-installer.c', 'worker/threads.c',
+    'worker/grpc-transport.c', 'worker/host-connection.c', 'worker/program.c', 'worker/threads.c',
     'worker/certificate-cache.c', 'worker/daemon.c', 'worker/model.c', 'worker/system.c',
     objects : dhetcd_worker.extract_all_objects(recursive : false),
     link_with : static_library('simulated-daemon', '../../src/dhetcdd/job.c', '../../src/dhetcdd/job-repetition.c',

@@ -7,7 +7,7 @@
 #include "basic/string-util.h"
 #include "deephaven/port-test.h"
 #include "dhetcdd/account-clients.h"
-#include "installer/ending/server-endpoints.h"
+#include "hooks/server-endpoints.h"
 #include "guidance/next-steps-text.h"
 
 #define OPEN "0"

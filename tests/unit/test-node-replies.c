@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 #include "deephaven/installer-output.h"
-#include "installer/node-replies.h"
+#include "site/node-replies.h"
 
 #define ROW(address, url, rest) "{\"address\":\"" address "\",\"peer_url\":\"" url "\"," rest "}"
 #define MEMBER(address, rest) ROW(address, "https://" address ":2380", rest)

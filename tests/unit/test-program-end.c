@@ -6,7 +6,7 @@
 
 #include "basic/string-util.h"
 #include "deephaven/vendor-scripts.h"
-#include "installer/program-end.h"
+#include "site/program-end.h"
 
 static bool reports_outage(const char *line) {
         _cleanup_(program_end_done) ProgramEnd end = {};

@@ -5,7 +5,7 @@
 #include "test-util.h"
 
 #include "dhetcdd/account-deephaven.h"
-#include "installer/processes/restarts.h"
+#include "services/restarts.h"
 #include "inspect/running-clients.h"
 #include "view-fixture.h"
 

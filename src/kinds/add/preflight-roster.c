@@ -16,7 +16,7 @@
 #include "inspect/certificate-dates.h"
 #include "preflight.h"
 #include "installer/cnf-members.h"
-#include "installer/folder.h"
+#include "site/folder.h"
 #include "installer/install.h"
 
 #define ALREADY_MEMBERS "the nodes are already members of the cluster"

@@ -3,8 +3,8 @@
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
 #include "basic/advice.h"
-#include "installer/member-query.h"
-#include "installer/ending/client-servers.h"
+#include "site/member-query.h"
+#include "hooks/client-servers.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"

@@ -5,7 +5,7 @@
  * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
 
 #include "basic/error.h"
-#include "installer/ending/client-servers.h"
+#include "hooks/client-servers.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"

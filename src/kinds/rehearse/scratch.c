@@ -10,7 +10,7 @@
 #include "basic/error.h"
 #include "deephaven/clients/membership.h"
 #include "disk/data-directory.h"
-#include "installer/cnf-status.h"
+#include "site/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/retry.h"
 #include "kinds/add/add.h"

@@ -2,9 +2,9 @@
 
 /* The clients that a renewal does not reach: those on other hosts, and processes that have read their files already. */
 
-#include "installer/cnf-status.h"
+#include "site/cnf-status.h"
 #include "engine/notes.h"
-#include "installer/processes/restarts.h"
+#include "services/restarts.h"
 #include "renew.h"
 
 #define UNKNOWN_HOSTS "any other host (" CNF_INSTALLED " cannot be read here)"

@@ -9,7 +9,7 @@
 
 #include "basic/advice.h"
 #include "engine/cluster/cluster.h"
-#include "installer/member-query.h"
+#include "site/member-query.h"
 #include "engine/cluster/quorum.h"
 #include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"

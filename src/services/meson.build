@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# Queries and starts Deephaven's services.
+services_sources = files(
+  'ask.c',
+  'compare.c',
+  'conclude.c',
+  'first-job.c',
+  'hands-off.c',
+  'login.c',
+  'may-start.c',
+  'restarts.c',
+  'start-facts.c',
+  'start.c',
+  'unasked.c',
+  'watch.c',
+)
+services = declare_dependency(
+  link_with : static_library('services', services_sources, c_args : path_args, dependencies : site),
+  dependencies : site)
