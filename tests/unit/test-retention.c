@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/backup/retention.h"
 #include "test-util.h"
@@ -101,11 +105,62 @@ static void test_which_copy_is_replaced(void **state) {
         assert_false(backup_can_replace(&good, &copy));
 }
 
+static void store_night(const char *state_dir, const char *job, unsigned day) {
+        _cleanup_free_ char *folder = format("%s/backups/%s", state_dir, job),
+                            *data = format("%s/etcd.snapshot", folder);
+        const BackupDescription d = {
+                .job = job,
+                .reason = BACKUP_NIGHTLY,
+                .cluster_id = "ours",
+                .usec = MONDAY + day * 24 * HOUR,
+                .bytes = 1,
+                .verified = true,
+                .ready = true,
+        };
+        const struct timespec saved = { (time_t) (d.usec / USEC_PER_SEC) };
+
+        assert_return_code(mkdir_durable(folder, 0700), 0);
+        assert_return_code(write_file_durable(data, "a", 1, 0600, (uid_t) -1, (gid_t) -1), 0);
+        assert_return_code(utimensat(AT_FDCWD, data, (struct timespec[]){ saved, saved }, 0), errno);
+        assert_return_code(backup_store_describe(data, &d, NULL), 0);
+}
+
+/* The last backup of the first week must stay, whichever bit of its description changes. */
+static void test_any_damage_to_a_description(void **state) {
+        const Retention keep = { .days = 1, .weeks = 2, .cluster_id = "ours", .tonight = "0000000c" };
+        char dir[] = "/tmp/test-retention-XXXXXX", byte;
+        _cleanup_free_ char *path = NULL;
+        _cleanup_close_ int fd = -EBADF;
+
+        assert_non_null(mkdtemp(dir));
+        store_night(dir, "0000000a", 5);
+        store_night(dir, "0000000b", 6);
+        store_night(dir, "0000000c", 9);
+        path = format("%s/backups/0000000b/description.json", dir);
+        fd = open(path, O_RDWR | O_CLOEXEC);
+
+        for (off_t at = 0; pread(fd, &byte, 1, at) == 1; at++) {
+                for (unsigned bit = 0; bit < 8; bit++) {
+                        _cleanup_(stored_backups_done) StoredBackups all = {};
+                        bool expired[3];
+
+                        assert_int_equal(pwrite(fd, &(char){ (char) (byte ^ (1 << bit)) }, 1, at), 1);
+                        backup_store_list(&(BackupStore){ dir }, &all);
+                        assert_int_equal(all.n_items, 3);
+                        retention_choose(&all, &keep, expired);
+                        if (expired[stored_backups_find(&all, "0000000b") - all.items])
+                                fail_msg("bit %u of byte %u expires the backup", bit, (unsigned) at);
+                }
+                assert_int_equal(pwrite(fd, &byte, 1, at), 1);
+        }
+        assert_return_code(remove_tree(dir), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_days_and_weeks),         cmocka_unit_test(test_what_is_never_displaced),
                 cmocka_unit_test(test_dates_in_the_future),    cmocka_unit_test(test_damage_shortens_no_life),
-                cmocka_unit_test(test_which_copy_is_replaced),
+                cmocka_unit_test(test_which_copy_is_replaced), cmocka_unit_test(test_any_damage_to_a_description),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
