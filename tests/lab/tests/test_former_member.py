@@ -27,7 +27,7 @@ class FormerMember(RealHostCase):
         self.wait("the notifications", lambda: not self.sh(host, "systemctl list-jobs --no-legend 'dhetcd-*'").strip())
         return by_hand.mail(self.lab, host)
 
-    def test_sends_no_mail(self):
+    def test_sends_one_mail(self):
         by_hand.catch_mail(self.lab, "dh1", "dh2", "dh3")
         self.assertIn("verified a backup", self.night("dh1"))
         self.assertNotIn("Job ", self.night("dh2"))
@@ -35,7 +35,10 @@ class FormerMember(RealHostCase):
         self.assertEqual(self.dhetcd("remove", "--yes", OLD).returncode, 0)
         for member in "dh1", "dh2":
             self.lab.cut_link("dh3", member)
-        self.assertEqual(self.night("dh3"), "")
+        mail = self.night("dh3")
+        self.assertEqual(mail.count("Subject:"), 1, mail)
+        self.assertIn("no longer a member", mail)
+        self.assertEqual(self.night("dh3"), mail)
         found = json.loads(self.dhetcd("doctor", "--json=short", host="dh3").stdout)
         self.assertEqual([(one["id"], one["command"]) for one in found], [("former-member", "dhetcd history")])
 
