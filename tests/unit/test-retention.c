@@ -12,7 +12,8 @@
 #define HOUR (3600 * USEC_PER_SEC)
 
 /* A letter is a backup: verified, unverified, held, manual, of another cluster, or tonight's. "d" was damaged
- * after its verification, and "e" and "l" have a much earlier or later date in their description. A dot is one that has expired. */
+ * after its verification, and "e" and "l" have a much earlier or later date in their description.
+ * A dot is one that has expired. */
 static void assert_kept(const char *backups, uint64_t interval, unsigned days, unsigned weeks, const char *expected) {
         StoredBackup items[64];
         StoredBackups all = { .items = items, .n_items = strlen(backups) };
