@@ -373,7 +373,7 @@ static int remove_lock(HostOperation *op) {
         if (r < 0)
                 return fail(&op->why, r, "%s cannot be removed: %s", HOST_LOCK_PATH, strerror(-r));
 
-        /* The outcome only concerns this host's changes. A later step, such as the last installer run, can still fail. */
+        /* The outcome only concerns this host. A later step, such as the last installer run, can still fail. */
         if (streq(outcome, "succeeded"))
                 host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL,
                                      "Lock released, and the changes on this host are kept. For the result of the job, "

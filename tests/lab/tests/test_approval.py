@@ -109,6 +109,22 @@ class Approval(SiteCase):
         self.assertIn(f"For the result of the job, run on {address(1)}: dhetcd show {job}",
                       self.lab.journal("dh2", "-o", "cat", f"DHETCD_JOB={job}"))
 
+    def test_schedule_of_2_0_0(self):
+        """That release did not record the installed file."""
+        def store_in_old_form():
+            path = f"/etc/systemd/system/dhetcd-add@{NEW[0]}.timer.d/50-schedule.conf"
+            lines = self.lab.read("dh1", path).splitlines(keepends=True)
+            schedule = json.loads(lines[1].removeprefix("# "))
+            record = json.loads(schedule["options"]["scheduled-cnf"])
+            del record["(installed)"]
+            schedule["options"]["scheduled-cnf"] = json.dumps(record)
+            lines[1] = f"# {json.dumps(schedule)}\n"
+            self.lab.write("dh1", path, "".join(lines))
+
+        self.prepend("DH_APPROVED=1")
+        job = self.run_at_its_time(store_in_old_form)
+        self.assertEqual((job["state"], job["cnf_changes"]), ("succeeded", ["DH_APPROVED"]))
+
     def test_person_is_not_refused(self):
         self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
         self.prepend("DH_UNRELATED=1")

@@ -100,7 +100,7 @@ class ScheduledReplacement(LabCase):
         self.said("backup")
         backup = self.newest_job()["job"]
         self.said("schedule", "replace", "--yes", "--reason=CHG 7", "--on", NEVER, "--until=05:00", OLD, NEW)
-        self.assertNotIn("schedule", self.said("defrag"))
+        self.assertNotIn("schedule", self.said("defrag", "--yes"))
 
         self.assertIn("would now be refused", self.said("restore", "--yes", backup))
         steps = json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)["next_steps"]
