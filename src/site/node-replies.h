@@ -21,7 +21,7 @@
  * connection are skipped, and so is this query, whose command line contains the name of the bridge too.
  *
  * The hangup of a terminal ends the leader, but not a command that ignores SIGHUP, as apt and rpm do. Such a command is
- * listed as "PID:AGE:orphan" if it still has that terminal open. Unlike its environment, its login UID survives sudo. */
+ * listed as "PID:AGE:orphan" if it still has that terminal open. Its login UID identifies it, even after sudo. */
 #define LIST_COMMANDS                                                                                                  \
         "c=$1 u=$2 t=$(getconf CLK_TCK) now=$(cut -d\" \" -f22 /proc/self/stat); "                                     \
         "for p in /proc/[0-9]*; do read -r l <$p/stat || continue; set -- ${l##*\") \"}; "                             \
