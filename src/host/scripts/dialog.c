@@ -74,29 +74,32 @@ static void note_character(Dialog *d, char c) {
 
 static int tail_fd = -EBADF;
 
+static ssize_t write_with_tail(void *cookie, const char *data, size_t size) {
+        off_t end;
+
+        (void) (write_all(STDOUT_FILENO, data, size) < 0);
+        if (tail_fd < 0 || write_all(tail_fd, data, size) < 0)
+                return (ssize_t) size;
+
+        end = lseek(tail_fd, 0, SEEK_CUR);
+        if (end > DIALOG_TAIL_SIZE)
+                (void) fallocate(tail_fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, end - DIALOG_TAIL_SIZE);
+        return (ssize_t) size;
+}
+
 void dialog_keep_tail(void) {
         tail_fd = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
         (void) dup2(STDERR_FILENO, STDOUT_FILENO);
-}
 
-void dialog_log(const char *line) {
-        off_t size;
-
-        dprintf(STDOUT_FILENO, "%s\n", line);
-        if (tail_fd < 0)
-                return;
-
-        dprintf(tail_fd, "%s\n", line);
-        size = lseek(tail_fd, 0, SEEK_CUR);
-        if (size > DIALOG_TAIL_SIZE)
-                (void) fallocate(tail_fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - DIALOG_TAIL_SIZE);
+        stderr = fopencookie(NULL, "w", (cookie_io_functions_t){ .write = write_with_tail }) ?: stderr;
+        (void) setvbuf(stderr, NULL, _IONBF, 0);
 }
 
 static void print_masked(const Dialog *d, const char *prefix, const char *text, size_t size) {
         _cleanup_free_ char *masked = d->secrets ? secrets_mask(d->secrets, text, size) : xstrndup(text, size);
-        _cleanup_free_ char *line = format("%s%s", prefix, masked);
+        _cleanup_free_ char *line = format("%s%s\n", prefix, masked);
 
-        dialog_log(line);
+        (void) write_with_tail(NULL, line, strlen(line));
 }
 
 static void release_text(const Dialog *d, HeldLine *held, size_t size) {
@@ -335,7 +338,7 @@ static void exec_script(const Dialog *d, int output, char *const *argv) {
         /* systemd ignores SIGPIPE, and a login does not. Like a shell, execvp() runs a script that has no "#!". */
         (void) signal(SIGPIPE, SIG_DFL);
         execvp(argv[0], argv);
-        fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
+        dprintf(STDERR_FILENO, "%s cannot be run: %m\n", argv[0]);
         _exit(EXIT_EXEC);
 }
 

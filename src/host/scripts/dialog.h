@@ -10,11 +10,8 @@
 #define DIALOG_TAIL_SIZE 65536
 
 /* For a unit whose standard output is a file. Redirects that output to standard error, which is the journal. The file
- * keeps the last DIALOG_TAIL_SIZE bytes of what dialog_log() prints. */
+ * keeps the last DIALOG_TAIL_SIZE bytes of the script's masked output, and of this process's messages on stderr. */
 void dialog_keep_tail(void);
-
-/* Prints a line to standard output. All masked output of a script goes through this function. */
-void dialog_log(const char *line);
 
 /* Returns the script's exit status, or a negative errno if it was not started. A signal that ends the script also ends
  * this process. If `secrets` is NULL, the output is copied without masking. */

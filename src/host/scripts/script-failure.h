@@ -16,5 +16,5 @@
 int script_explain_failure(const Call *c, const Config *config, const char *script, char *const *lines,
                            const char *result, int status, Error **reterr);
 
-/* Returns the last lines of the file that dialog_log() has written, or NULL. Caller frees. */
+/* Returns the last lines of the file that dialog_keep_tail() has kept, or NULL. Caller frees. */
 char **script_read_last_lines(int fd);

@@ -87,14 +87,14 @@ int script_exec(const char *live_device, char *const *argv) {
 
         r = config_load(NULL, &config, NULL, &why);
         if (r < 0) {
-                dialog_log(error_text(why, r));
+                fprintf(stderr, "%s\n", error_text(why, r));
                 return EXIT_EXEC;
         }
 
         if (getenv(ISOLATION_VARIABLE)) {
                 r = isolation_enter(&why);
                 if (r < 0) {
-                        dialog_log(error_text(why, r));
+                        fprintf(stderr, "%s\n", error_text(why, r));
                         return SCRIPT_EXIT_NAMESPACE;
                 }
         }
@@ -104,9 +104,7 @@ int script_exec(const char *live_device, char *const *argv) {
 
         r = run_masked(argv, config);
         if (r < 0) {
-                _cleanup_free_ char *text = format("%s cannot be run: %s", argv[0], strerror(-r));
-
-                dialog_log(text);
+                fprintf(stderr, "%s cannot be run: %s\n", argv[0], strerror(-r));
                 return EXIT_EXEC;
         }
         return r;
