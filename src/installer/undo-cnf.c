@@ -15,11 +15,15 @@
 #define UNDO_TIMEOUT (5 * 60 * USEC_PER_SEC)
 
 /* These programs also run after a cancellation. */
-static int run_as_owner(Work *w, const char *name, const Installer *i, const char *const *argv, uint64_t deadline,
-                        Error **reterr) {
+static int run_as_owner(Work *w, Program p, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd end = {};
+        int r;
 
-        return program_run(w, &(Program){ name, i, argv, deadline, .is_query = true }, &end, reterr);
+        p.is_query = true;
+        r = program_run(w, &p, &end, reterr);
+        if (r < 0 && !p.name && end.lines)
+                return fail(reterr, r, "%s", end.lines[strv_length(end.lines) - 1]);
+        return r;
 }
 
 void install_log_cnf_change(const Work *w, const Installer *i, const ClusterCnf *before, bool undo) {
@@ -41,9 +45,8 @@ void install_log_cnf_change(const Work *w, const Installer *i, const ClusterCnf 
 
 static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
-        const char *const undo[] = {
-                worker, "undo-cnf", installer_dir(w), notes->cnf_edited, notes->cnf_original, NULL
-        };
+        const char *const undo[] = { worker, "undo-cnf", installer_dir(w), NULL };
+        _cleanup_free_ char *digests = format("%s %s\n", notes->cnf_edited, notes->cnf_original);
         uint64_t deadline = now_boot() + UNDO_TIMEOUT;
         _cleanup_(installer_done) Installer i = {};
         _cleanup_(cluster_cnf_freep) ClusterCnf *edited = NULL;
@@ -58,12 +61,15 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         if (!streq(digest, notes->cnf_edited))
                 return fail(reterr, -EBUSY, "somebody has changed the file meanwhile");
 
-        r = run_as_owner(w, PROGRAM_CNF, &i, undo, deadline, reterr);
+        /* Any user can read a unit's arguments, and could test a guessed password of the file against its digest. */
+        r = run_as_owner(w, (Program){ NULL, &i, undo, deadline, .input = digests }, reterr);
         if (r < 0)
                 return r;
 
         /* The generated scripts name the nodes too. */
-        r = run_as_owner(w, PROGRAM_JAR, &i, (const char *const[]){ "java", "-jar", i.jar, NULL }, deadline, reterr);
+        r = run_as_owner(w,
+                         (Program){ PROGRAM_JAR, &i, (const char *const[]){ "java", "-jar", i.jar, NULL }, deadline },
+                         reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "the file was restored, but the installer's scripts were not");
 

@@ -215,6 +215,13 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
                                     format("Deephaven installer: %s (job %s)", p->name ?: "check", r->w->job ?: "none"),
                             *output = format("DHETCD_OUTPUT=%s", r->fifo.path),
                             *agent = format("DHETCD_SSH_AGENT=%s", socket ?: ""), *worker = NULL;
+        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE;
+
+        if (p->input) {
+                int k = unit_io_open_input(r->unit, p->input, &input, reterr);
+                if (k < 0)
+                        return k;
+        }
 
         /* A unit that is bound to a stopping worker would start that worker again. */
         if (!p->is_query)
@@ -234,6 +241,7 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
                 .user = p->installer->user,
                 .working_directory = p->installer->dir,
                 .environment = (const char *const[]){ SCRIPT_TERMINAL, output, agent, NULL },
+                .input = input.path,
                 .binds_to = worker,
                 .writes_anywhere = true,
                 .log.job = r->w->job,

@@ -14,6 +14,8 @@ typedef struct Program {
         const char *const *argv;
         uint64_t deadline; /* CLOCK_BOOTTIME, microseconds; then it is ended */
 
+        const char *input; /* standard input of a check, for what other users must not see in its arguments; or NULL */
+
         /* For a check that has to answer also after a cancellation, and in a recovery. All of its output is kept. */
         bool is_query;
 
