@@ -129,6 +129,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         unsigned
                 newer[_JOB_STATE_MAX] = {}; /* by how they ended: jobs that were refused push out no job that was not */
         unsigned backups[3] = {};           /* by reason; they push out no job that can still be rolled back */
+        unsigned intact[3] = {};            /* the same without the damaged ones */
         unsigned routine = 0;               /* nor do these, which may be made every night too */
         uint64_t newest = 0, second = 0;
 
@@ -150,7 +151,11 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
-                        if (++backups[reason_index(j)] > keep->keep_backups)
+                        size_t reason = reason_index(j);
+
+                        backups[reason]++;
+                        intact[reason] += !j->damaged;
+                        if ((j->damaged ? backups : intact)[reason] > keep->keep_backups)
                                 return j;
                 } else if (j->kind->routine || j->options.idle) {
                         if (++routine > keep->keep_jobs)

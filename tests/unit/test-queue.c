@@ -208,6 +208,22 @@ static void test_pruning_of_backups(void **state) {
         assert_null(prunable(&q, 1, 90, now));
 }
 
+static void test_pruning_of_damaged_backups(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        const Config keep = { .keep_backups = 1 };
+        Job *backups[3];
+
+        for (size_t i = 0; i < ELEMENTSOF(backups); i++) {
+                backups[i] = make(&q, JOB_SUCCEEDED, i + 1);
+                backups[i]->kind = job_kind_from_string("backup");
+                backups[i]->damaged = i > 0;
+        }
+
+        assert_ptr_equal(job_queue_prunable(&q, &keep, 0), backups[1]);
+        job_queue_remove(&q, backups[1]);
+        assert_null(job_queue_prunable(&q, &keep, 0));
+}
+
 static void test_pruning_of_verifications(void **state) {
         _cleanup_(job_queue_done) JobQueue q = {};
         Job *first;
@@ -455,6 +471,7 @@ int main(void) {
                 cmocka_unit_test(test_pruning),
                 cmocka_unit_test(test_pruning_of_refused),
                 cmocka_unit_test(test_pruning_of_backups),
+                cmocka_unit_test(test_pruning_of_damaged_backups),
                 cmocka_unit_test(test_pruning_of_verifications),
                 cmocka_unit_test_setup_teardown(test_on_disk, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_long_text, setup, teardown),

@@ -13,6 +13,23 @@ static void stop_sparing(Job **j) {
                 (*j)->kept = false;
 }
 
+/* The backups are read only if one of them is about to be deleted. */
+static Job *find_prunable(JobQueue *q, const Config *config) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        Job *j = job_queue_prunable(q, config, now_real());
+
+        if (!j || !j->kind->is_backup)
+                return j;
+
+        for (size_t i = 0; i < q->n; i++) {
+                StoredBackup b;
+
+                q->jobs[i]->damaged =
+                        backup_store_find(BACKUP_STORE(config), q->jobs[i]->id, &pool, &b) >= 0 && b.about.damaged;
+        }
+        return job_queue_prunable(q, config, now_real());
+}
+
 bool prune_jobs(JobStore *s) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(stop_sparing) __attribute__((unused)) Job *spared = NULL; /* the next verification may release it */
@@ -20,7 +37,7 @@ bool prune_jobs(JobStore *s) {
 
         if (config_load(NULL, &config, NULL, NULL) < 0)
                 return false; /* the next order is refused for it, with its text */
-        for (unsigned n = 0; (j = job_queue_prunable(&s->queue, config, now_real())); n++) {
+        for (unsigned n = 0; (j = find_prunable(&s->queue, config)); n++) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
