@@ -213,7 +213,7 @@ static int provide_cnf_record_key(sd_bus_error *error) {
                 return manager_fail(error, r, CNF_RECORD_KEY " cannot be written: %s", strerror(-r));
 
         if (fault != -ENOENT)
-                log_event(EVENT_WARNING, LOG_WARNING, NULL,
+                log_event(EVENT_RECORD_FAILED, LOG_WARNING, NULL,
                           "Replaced the key of the schedules, which none of them used: %s", error_text(why, fault));
         return 0;
 }
