@@ -132,8 +132,8 @@ void log_event(EventKind kind, int priority, const EventContext *context, const 
 void log_event_args(EventKind kind, int priority, const EventContext *context, const char *format, va_list ap)
         _printf_(4, 0);
 
-/* Logs that a job has changed a file or, with `undo`, restored it. `before` and `after` are the SHA-256 hashes of its
- * content, or NULL if the file did not exist at that time. */
+/* Logs that a job has changed a file or, with `undo`, restored it. `before` and `after` are NULL if the file did not
+ * exist at that time. Only the hashes in `context` are logged. */
 void log_file_change(EventContext context, const char *path, const char *before, const char *after, bool undo);
 
 bool event_is_warning(EventKind kind);

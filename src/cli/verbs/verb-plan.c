@@ -72,7 +72,8 @@ static json_t *step_to_row(const ForecastStep *s, size_t n_hosts) {
                          "title", s->skipped && s->why ? s->why : s->title);
 }
 
-/* Only the steps that interrupt something are explained. The totals give the condition of a pause that may not occur. */
+/* Only the steps that interrupt something are explained. The totals give the condition of a pause that may not
+ * occur. */
 static bool needs_footnote(const ForecastStep *s) {
         if (s->skipped || !s->why)
                 return false;
