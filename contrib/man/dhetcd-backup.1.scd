@@ -40,13 +40,13 @@ and locks nothing. A backup has the ID of its job, but can be restored without t
 # THE NIGHTLY BACKUP
 
 *dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. It can be enabled on every member,
-because a host makes no backup, and sends no notification, if another has just made one. A former member makes none.
+because a host makes no backup, and sends no notification, if another has just made one. A former member makes none, and reports that once.
 
 . *save* and *prove* create and verify the backup. If that fails, no verified backup is deleted.
 . *copy* sends it to as many other members as *Copies=* specifies. A host that is off or short of space is skipped
   with a warning.
-. *check* has each member compare all its backups with their checksums. A damaged copy no longer counts as
-  verified, and that of a nightly backup is replaced from another member.
+. *check* has each member compare all its backups with their checksums. A damaged copy does not count as
+  verified until it passes again, and that of a nightly backup is replaced from another member.
 . *prune* deletes the expired nightly backups on the members that were checked.
 
 If the number of keys has dropped by half since the previous night, the earlier backup is _held_ until you delete
@@ -57,6 +57,7 @@ its directory on each host. The job and the doctor warn for up to a week.
 *nightly*
 	Each host keeps the newest *KeepBackups=* verified backups, one per day for *KeepBackups=* days, and one
 	per week for *KeepWeeks=* weeks. Days and weeks without a backup are not counted.
+A damaged backup is kept in addition, for as long as it would have been otherwise.
 
 *manual*, *export*
 	Each host keeps the newest *KeepBackups=* of each.
@@ -73,13 +74,14 @@ _/var/lib/dhetcd/jobs/JOB_. *Directory=* in the [backup] section of *dhetcd.conf
 read it. It contains:
 
 _etcd.snapshot_
-	The etcd data. If only the configuration in an export is damaged, extract this file and restore it.
+	The etcd data. If only another file is damaged, copy or extract this one, and restore it.
 
 _configuration.tar_
 	The host's etcd configuration, its client directories, the configuration package and _cluster.cnf_.
 
 _description.json_
 	When, where and why the backup was made, its checksum, and whether it has been verified.
+	An empty file _damaged_ beside it marks a failed check.
 
 # SEE ALSO
 

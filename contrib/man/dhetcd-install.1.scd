@@ -99,12 +99,12 @@ dhetcd does not check the TLS certificates that Deephaven requires for every mac
 
 The installer deploys every setting in which its _cluster.cnf_ differs from the installed one. *plan*, *rehearse*
 and *schedule* show these changes, a job logs them, and its summary names those that are not about the etcd nodes.
-Comments, order and the generated section do not count. Values that look like secrets are masked.
+Comments and order do not count, and secrets are masked. Below DH_NODE_COUNT=, only settings that the installed file
+lacks count. A job that edits the file deletes those, and names them.
 
-A schedule remembers the settings. If they change, the doctor reports _schedule-refused_, and the run is refused
-unless Deephaven is down and waiting for it. Adding or removing etcd nodes does not count. To accept an edit,
-remove the schedule and create it again. A job that you start yourself, or with your own timer, is never refused
-for its pending changes.
+A schedule approves the changes that are pending when you create it. If the run would deploy any other, apart from etcd
+nodes, the doctor reports _schedule-refused_, and the run is refused unless Deephaven is down and waiting for it. To
+accept the change, remove the schedule and create it again.
 
 ## Known obstacles
 
@@ -182,7 +182,7 @@ servers run, and any remaining trouble is confined to one host, one service, or 
 A job with the installer reaches the other nodes of _cluster.cnf_ through the installer's own ssh login. There,
 sudo has to allow *dh_monit* as the admin user, with *status*, *summary*, *start* and *monitor*. On a host without
 the root client, *install* also runs "sudo -n dhetcd cluster --no-pager --json=short" on an etcd node. If a
-query fails, the job warns about what it could not check. Before it repeats a failed run, the job uses "sudo -n sh"
+query fails, the job warns about what it could not check. After a failed or interrupted run, a job uses "sudo -n sh"
 on every node to list the commands that the run has left working.
 
 ## Starting services

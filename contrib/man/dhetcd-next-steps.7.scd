@@ -10,8 +10,8 @@ The summary of a job ends with a numbered list of what remains to do. Follow it 
 the hosts that it names. If an addition can still be given up, a second list shows how. The steps describe the moment
 when the job ended, so after a later job, follow the summary of that one.
 
-If a fact is unknown, or you have to decide something, the steps that depend on it mention their commands only in
-the text, so that nobody pastes them unchecked.
+If a step depends on an unknown fact, a decision or a maintenance window, only its text mentions the command, so that
+nobody pastes it unchecked. After a scheduled job, a step runs the installer at once only if Deephaven is down.
 
 # IDS
 
@@ -38,8 +38,8 @@ In JSON, each step has one of these IDs:
 *show*
 	The job is stuck, and gets new steps when it has ended.
 
-*unschedule*
-	A pending schedule would add the nodes that you are giving up.
+*unschedule*, *reschedule*
+	A pending schedule would add the nodes that you are giving up, or would now be refused.
 
 *nodes-lack*, *members-lack*
 	The new nodes and the members differ in their files or settings.
@@ -51,8 +51,9 @@ In JSON, each step has one of these IDs:
 *installer*
 	The installer has not yet run with the current members.
 
-*setup*, *revoke*
-	A new member has no key from *dhetcd setup*, or a former member still has its key.
+*setup*, *revoke*, *timers*
+	A new member has no key from *dhetcd setup*, or a former member still has its key, or had the only backup or
+	doctor timer.
 
 *clients*, *check-clients*, *client-incomplete*, *client-unreachable*
 	Other hosts lack the new CA, the final check of the clients failed, or a server does not list or cannot

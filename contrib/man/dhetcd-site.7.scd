@@ -19,10 +19,11 @@ The output of the scripts and the installer goes to the journal. dhetcd masks th
 - the passwords in the client directories and the package of that host
 - private keys in PEM format
 - the answers that *Answer=* takes from files
-- other answers, the variables of *Environment=* and the settings in _cluster.cnf_, if the prompt or name contains
-  "pass", "secret" or "credential", and the value has at least six characters and is not a path
+- other answers, the variables of *Environment=* and the settings and comments in _cluster.cnf_, if a name such as
+  DH_LDAP_BINDPW or -Dx.password= suggests a secret, and the login in any URL
 
-Masking does not recognize encoded or newly generated passwords, or cover log files that a script writes itself.
+Masking does not recognize an encoded password, or without its name a new one or one of up to three characters. It
+does not cover a script's own log files.
 
 # THE DH-ETCD UNIT
 

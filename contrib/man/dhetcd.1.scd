@@ -266,7 +266,7 @@ These options apply to *recover*.
 	- *defrag* includes members that would gain little space.
 	- *renew* also replaces certificates from another issuer, whose CA remains trusted.
 	- *renew* and *restore* proceed although a client directory or a peer fails in the trial.
-	- *remove*, *replace* and *schedule replace* proceed although running processes would lose access to etcd.
+	- *remove*, *replace*, *schedule replace* and *renew --continue* proceed although running processes would lose access to etcd.
 
 *--all*
 	With *recover*, exchange the history with the other hosts, and retry all unfinished jobs. With
@@ -286,7 +286,7 @@ These options apply to *recover*.
 
 *--of-job=*_JOB_
 	With *prune-data*, delete only the data that this job moved aside. On the job's host, this includes the
-	job's nodes that are not members. After *remove* or *replace*, it also deletes each backup on the former
+	job's nodes that are not members. After *remove* or *replace*, on any member, it also deletes each backup on the former
 	member of which a member has a good copy. The ID cannot be abbreviated.
 
 *--brief*

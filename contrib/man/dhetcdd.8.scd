@@ -106,7 +106,7 @@ _/var/lib/dhetcd/displaced/JOB_
 	Files that a rollback removed or replaced, until *dhetcd prune-data* deletes them.
 
 _/var/lib/dhetcd/schedule.key_
-	The key of the digests with which schedules remember _cluster.cnf_.
+	The only file here that a schedule needs: the key of its digests of _cluster.cnf_. It is never replaced while in use.
 
 Records and snapshots expire according to *KeepJobs=* and *KeepDays=*.
 
