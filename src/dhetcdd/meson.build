@@ -30,7 +30,6 @@ dhetcdd_sources = files(
   'manager/caller.c',
   'manager/context.c',
   'manager/dispatcher.c',
-  'manager/front-units.c',
   'manager/gather.c',
   'manager/job-methods.c',
   'manager/manager.c',

@@ -6,7 +6,6 @@ hooks_sources = files(
   'hooks.c',
   'left-to-do.c',
   'server-endpoints.c',
-  'verify-again.c',
 )
 hooks = declare_dependency(
   link_with : static_library('hooks', hooks_sources, c_args : path_args, dependencies : installer),

@@ -28,7 +28,6 @@ host_sources = files(
   'stage.c',
   'stop-calls.c',
   'unit-files.c',
-  'writable.c',
   'certificates/key-pair.c',
   'certificates/renew-prepare.c',
   'certificates/renew-retire.c',

@@ -11,7 +11,6 @@ services_sources = files(
   'restarts.c',
   'start-facts.c',
   'start.c',
-  'unasked.c',
   'watch.c',
 )
 services = declare_dependency(

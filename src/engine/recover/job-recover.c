@@ -7,7 +7,7 @@
  * 2. Whose job is it?
  *      nobody's, since the history has gone on        it ends without acting (overtaken.c)
  *      this host's, and no other has taken it over    this worker goes on
- *      this host's, and another has taken it over     this host follows that one's outcome (takeover-follow.c)
+ *      this host's, and another has taken it over     this host follows that one's outcome (takeover.c)
  *      another host's, which is off                   every host is fenced, then this worker goes on (takeover.c)
  *
  * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point
