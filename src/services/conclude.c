@@ -26,10 +26,6 @@
 
 #define NOT_CHECKED "this job has no login there"
 
-static const json_t *find_logged_note(const void *records, const char *key) {
-        return txn_noted(records, key);
-}
-
 static bool is_known_to_job(const Work *w, const char *address) {
         const InstallNotes notes = NOTES(w, install_notes);
 
@@ -46,7 +42,7 @@ static bool has_stopped_service(const DeephavenNote *note) {
         return false;
 }
 
-/* Appends a copy of `entry`. The strings are copied too, because the originals are freed with the other job's log. */
+/* Appends a copy of `entry`. The strings are copied too. */
 static void append_entry(Pool **pool, ProcessNote **list, size_t *n, const ProcessNote *entry) {
         ProcessNote *longer = pool_calloc(pool, *n + 1, sizeof(ProcessNote));
 
@@ -92,8 +88,6 @@ static void add_server(const DeephavenFacts *server, const char *job, const Deep
  * services that were stopped there when that job ended, or else an entry that says that the server was not checked. */
 static void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *note) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *dir = NULL;
         const DeephavenNote *earlier;
         InstallNotes noted = {};
         JobNotes job = {};
@@ -103,12 +97,9 @@ static void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenN
         if (!installation_is_unfinished(&run) || !job_id_is_valid(run.job))
                 return;
 
-        dir = format(DHETCD_JOBS_DIR "/%s", run.job);
-        if (txn_log_read(dir, &records, NULL, NULL) < 0) /* The job may have been pruned. */
-                return;
-
-        record_read_members(install_notes_type(), find_logged_note, records, pool, &noted);
-        record_read_members(job_notes_type(), find_logged_note, records, pool, &job);
+        /* The notes are empty if that job has been pruned. */
+        txn_load_notes(DHETCD_JOBS_DIR, run.job, install_notes_type(), pool, &noted);
+        txn_load_notes(DHETCD_JOBS_DIR, run.job, job_notes_type(), pool, &job);
 
         /* If nothing is stopped on the hosts of this job, somebody has started Deephaven since. */
         earlier = has_stopped_service(note) ? job.deephaven : NULL;
