@@ -76,7 +76,7 @@ restart etcd. Once the node has joined, further runs do nothing. A timer neither
 runs the installer while an earlier installation is unfinished.
 
 systemd fires a timer immediately if you edit or restart it after a matching time has passed, or if the clock
-steps past such a time. dhetcd therefore starts nothing unless the timer fired within one minute of its time, plus
+steps past such a time, which could stop Deephaven at noon. dhetcd therefore starts nothing unless the timer fired within one minute of its time, plus
 *AccuracySec=* and *RandomizedDelaySec=*, and the service started within 5 minutes. Timers with *Persistent=true*
 or a relative setting such as *OnBootSec=* are exempt, so a boot or an edit can start their job at once.
 
