@@ -48,10 +48,6 @@ static const Host *find_expired(const Work *w) {
         return NULL;
 }
 
-bool renewal_is_expired(const Work *w) {
-        return NOTES(w, renew_notes).expired;
-}
-
 /* ---- without a member list ---- */
 
 static int by_name(const void *a, const void *b) {

@@ -25,6 +25,11 @@ typedef struct RenewNotes {
 } RenewNotes;
 DECLARE_RECORD_PART(RenewNotes, renew_notes);
 
+/* Returns whether a member's certificate had expired when the job began. */
+static inline bool renewal_is_expired(const Work *w) {
+        return NOTES(w, renew_notes).expired;
+}
+
 /* Returns the certificates that a member will have; NULL if they are not noted. */
 const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool);
 
@@ -33,9 +38,6 @@ const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool);
 /* Returns when the first certificate of one port of the fact "tls" expires, or its CA; UINT64_MAX if it has none. */
 uint64_t port_expires(const PortFacts *port);
 uint64_t member_expires(const Host *h); /* the same for both ports of a host */
-
-/* Returns whether a member's certificate had expired when the job began. */
-bool renewal_is_expired(const Work *w);
 
 /* ---- partial.c: expired certificates, and members that are off or have no usable data ---- */
 
