@@ -207,6 +207,24 @@ class SameAddress(PagesCase):
         self.assertEqual(self.dhetcd("doctor").returncode, SUCCEEDED)
 
 
+class Maintenance(PagesCase):
+    seconds = 60
+    lab_options = {"hosts": 5, "members": 5, "keys": 100, "switches": {"monit": "unit"}}
+
+    def test_shrink_and_defragment_at_night(self):
+        self.lab.exec("dh1", ["cp", "/etc/sysconfig/deephaven/cluster.cnf", "/opt/deephaven/installer"])
+        self.type("maintenance", "Shrinking from five members to three")
+        self.assert_voters(3)
+        self.assertEqual(self.lab.missing_processes(), [])
+        self.assertIn("it tolerates 1 failure", self.dhetcd("cluster").stdout)
+        self.assertEqual(self.dhetcd("doctor").returncode, SUCCEEDED)
+
+        soon = self.lab.exec("dh1", ["date", "-d", "+5 seconds", "+%F %T"]).stdout.strip()
+        self.type("maintenance", "Running a job at night", **{"2027-03-06 02:00": soon})
+        self.wait("the timer has started the job", lambda: self.newest_job()["kind"] == "defrag")
+        self.assertEqual(self.dhetcd("watch", self.newest_job()["job"]).returncode, SUCCEEDED)
+
+
 class Runbook(PagesCase):
     """Each block is typed in the state that its heading names, except that no certificate has expired, and that a
     removal takes the place of a failed replacement."""
