@@ -292,7 +292,8 @@ static char *command_to_reschedule(const ScheduleEntry *entry) {
         c = (JobCommand){ "schedule", entry->schedule.options, entry->schedule.nodes };
         c.options.until = *entry->schedule.until ? entry->schedule.until : NULL;
         c.extra = c.options.retry ? "retry" : NULL;
-        command = job_command_scheduled(&c, entry->schedule.on);
+        c.on = entry->schedule.on;
+        command = job_command(&c);
         return format("dhetcd unschedule %s && %s", shell_word(c.nodes[0], "NODE"), command);
 }
 

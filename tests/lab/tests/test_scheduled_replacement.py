@@ -97,21 +97,29 @@ class ScheduledReplacement(LabCase):
         self.wait("the schedule is removed", lambda: not self.scheduled(), 30)
 
     def test_restore_says_that_it_voids_the_schedule(self):
+        self.void_and_schedule_again()
+
+    def test_restore_voids_a_schedule_with_retries(self):
+        self.assertIn("--retry", self.void_and_schedule_again("--retry"))
+
+    def void_and_schedule_again(self, *options):
         self.said("backup")
         backup = self.newest_job()["job"]
-        self.said("schedule", "replace", "--yes", "--reason=CHG 7", "--on", NEVER, "--until=05:00", OLD, NEW)
+        self.said("schedule", "replace", "--yes", "--reason=CHG 7", "--on", NEVER, "--until=05:00", *options, OLD, NEW)
         self.assertNotIn("schedule", self.said("defrag", "--yes"))
 
         self.assertIn("would now be refused", self.said("restore", "--yes", backup))
         steps = json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)["next_steps"]
         before, = self.scheduled()
         command, = [step["command"] for step in steps if step["id"] == "reschedule"]
+        self.assertEqual(command.count("dhetcd unschedule"), 1, command)
         self.lab.exec("dh1", ["sh", "-ec", f"{command} --yes"], timeout=300)
 
         after, = self.scheduled()
         for field in "nodes", "on", "until", "requested_by":
             self.assertEqual(after[field], before[field])
         self.assertNotIn("schedule-refused", self.dhetcd("doctor").stdout)
+        return command
 
     def test_with_the_installer(self):
         self.lab.write("dh1", CNF, provision.cluster_cnf(self.lab.hosts[:3]))
