@@ -29,8 +29,3 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
 
 /* Returns the job that repeats `j`, or NULL. */
 Job *job_find_repetition(const JobQueue *q, const Job *j);
-
-/* Returns whether a request for such a job means that a person has taken charge. */
-static inline bool job_changes_cluster(const JobKind *kind) {
-        return !kind->is_backup && !kind->routine && !kind->rehearses;
-}

@@ -301,7 +301,7 @@ void preview_add_tasks(Work *w, Tasks *tasks) {
         _cleanup_(schedule_list_done) ScheduleList stored = {};
         _cleanup_(view_done) View v = {};
 
-        if (w->request->kind->routine || w->request->kind->is_backup || w->request->kind->rehearses || host_goes_down())
+        if (!job_changes_cluster(w->request->kind) || host_goes_down())
                 return;
 
         (void) (preview_schedules(w, now_boot() + AFTER_JOB_USEC, &v) < 0);

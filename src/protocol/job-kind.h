@@ -81,6 +81,11 @@ static inline bool job_adds_members(const JobKind *kind) {
         return kind->adds && !kind->rehearses;
 }
 
+/* Returns false for a backup, the verification of a backup, and a rehearsal. */
+static inline bool job_changes_cluster(const JobKind *kind) {
+        return !kind->is_backup && !kind->routine && !kind->rehearses;
+}
+
 /* Returns the verb of dhetcd(1) that requests such a job. */
 static inline const char *job_verb(const JobKind *kind) {
         return kind->variant_of ?: kind->name;
