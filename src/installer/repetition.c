@@ -73,7 +73,9 @@ static bool history_has_changed(const Work *w, const RecoveryNote *recovery) {
 static const char *expected_edited_cnf(const Work *w) {
         const RecoveryNote *recovery = first_job_load(w)->job.recovery;
 
-        return installer_state(w)->own_cnf ?: recovery ? recovery->edited_cnf : NULL;
+        if (installer_state(w)->own_cnf)
+                return installer_state(w)->own_cnf;
+        return recovery ? recovery->edited_cnf : NULL;
 }
 
 void repetition_accept_edit(Work *w, const char *before, const char *after) {
@@ -104,9 +106,12 @@ static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, siz
         if (installer_dir(w) && (!edited || !streq(edited, expected_edited_cnf(w))))
                 return "the installer's " CNF_FILE " has changed since the recovery";
 
-        for (size_t i = 0; i < n; i++)
-                if (first_job_find_person(first, hosts + i))
-                        return first_job_find_person(first, hosts + i);
+        for (size_t i = 0; i < n; i++) {
+                const char *sign = first_job_find_person(first, hosts + i);
+
+                if (sign)
+                        return sign;
+        }
 
         if (installer_state(w)->may_upgrade)
                 return "the installer may install another version of Deephaven";
