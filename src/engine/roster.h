@@ -11,8 +11,6 @@
 #include "remote/host-client.h"
 #include "txn/step.h"
 
-typedef struct Work Work;
-
 typedef enum HostReach {
         REACH_ANSWERS,
         REACH_SILENT, /* it did not answer the last call */

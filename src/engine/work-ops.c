@@ -18,9 +18,7 @@
 #include "window.h"
 #include "work.h"
 
-static void set_current_step(void *world, const Step *step, unsigned index, unsigned count) {
-        Work *w = world;
-
+static void set_current_step(Work *w, const Step *step, unsigned index, unsigned count) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 h->failed = false;
 
@@ -40,10 +38,9 @@ static bool is_changed(const Work *w, const Host *h) {
         return work_changes(w->step, h);
 }
 
-static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error **reterr) {
+static int snapshot_hosts(Work *w, const Step *step, json_t *digests, Error **reterr) {
         _cleanup_strv_ char **hosts = NULL;
         _cleanup_free_ char *list = NULL;
-        Work *w = world;
         int r;
 
         r = on_hosts(w, is_changed, snapshot_before, reterr);
@@ -71,16 +68,14 @@ static int heed_takeover(Work *w, int result) {
         return result;
 }
 
-static int undo_commit(void *world, Error **reterr) {
-        Work *w = world;
-
+static int undo_commit(Work *w, Error **reterr) {
         if (!w->plan->undo_commit)
                 return 0;
         return heed_takeover(w, w->plan->undo_commit(w, reterr));
 }
 
-static int undo(void *world, Error **reterr) {
-        return heed_takeover(world, undo_hosts(world, reterr));
+static int undo(Work *w, Error **reterr) {
+        return heed_takeover(w, undo_hosts(w, reterr));
 }
 
 static const struct {
@@ -199,9 +194,7 @@ static void log_phase(Work *w, const TxnReport *report) {
                 w->reporter.needless_logged = true;
 }
 
-static void report(void *world, const TxnReport *report) {
-        Work *w = world;
-
+static void report(Work *w, const TxnReport *report) {
         /* During a shutdown, a step may fail with any error, because the services that it needs are stopping too. */
         if (report->phase == TXN_PHASE_FAILED && w->stop_fd >= 0 && host_goes_down())
                 window_note_interruption(w, INTERRUPTED_HOST);
@@ -213,17 +206,14 @@ static void report(void *world, const TxnReport *report) {
         log_phase(w, report);
 }
 
-static void pause_before_retry(void *world, uint64_t usec) {
-        Work *w = world;
-
+static void pause_before_retry(Work *w, uint64_t usec) {
         /* Stopping the unit does not end the retries of a rollback. The stop is recorded now, because the person may go
          * on to kill the worker or reboot the host. */
         w->lookup.hooks->heed_stop(w);
         (void) (work_sleep(w, usec) < 0);
 }
 
-static Error *missing(void *world) {
-        Work *w = world;
+static Error *missing(Work *w) {
         const Plan *plan = w->plan;
         Error *text = plan->missing ? plan->missing(w) : NULL;
 
@@ -235,12 +225,11 @@ static Error *missing(void *world) {
         return lost_host_missing(w) ?: verify_failure(w);
 }
 
-static bool going_down(void *world) {
+static bool going_down(Work *w) {
         return host_goes_down();
 }
 
-static int may_begin(void *world, const Step *step, Error **reterr) {
-        const Work *w = world;
+static int may_begin(Work *w, const Step *step, Error **reterr) {
         int r;
 
         if (work_skips(w, step)) {
@@ -254,12 +243,11 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
         if (w->given_up)
                 return work_fail_given_up(w, reterr);
 
-        r = window_check(world, step->name, reterr);
+        r = window_check(w, step->name, reterr);
         return r < 0 ? r : 1;
 }
 
-static Error *canceled(void *world) {
-        Work *w = world;
+static Error *canceled(Work *w) {
         Error *text;
 
         text = window_canceled(w);
@@ -277,9 +265,7 @@ static Error *canceled(void *world) {
         return error_new("%s", work_stop_cause(w));
 }
 
-static int conclude(void *world, TxnState state, Error **reterr) {
-        Work *w = world;
-
+static int conclude(Work *w, TxnState state, Error **reterr) {
         /* A second job could not start now. */
         if (state != TXN_STUCK && NOTES(w, job_notes).interrupted && host_goes_down())
                 return fail(reterr, -ESHUTDOWN, "this host is shutting down; the job ends after the next boot");
@@ -292,26 +278,20 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         return w->lookup.hooks->conclude(w, state, reterr);
 }
 
-static bool while_waiting(void *world, uint64_t waited) {
-        Work *w = world;
-
+static bool while_waiting(Work *w, uint64_t waited) {
         return w->lookup.hooks->while_waiting(w, waited);
 }
 
-static void ending(void *world, TxnState state, const Error *why, bool complete) {
-        Work *w = world;
-
+static void ending(Work *w, TxnState state, const Error *why, bool complete) {
         w->lookup.hooks->ending(w, state, why, complete);
 }
 
-static bool is_refusal(void *world) {
-        const Work *w = world;
-
+static bool is_refusal(Work *w) {
         return w->plan->is_refusal && w->plan->is_refusal(w);
 }
 
-static Error *advice(void *world) {
-        return quorum_advice(world);
+static Error *advice(Work *w) {
+        return quorum_advice(w);
 }
 
 const TxnOps work_ops = {

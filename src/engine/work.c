@@ -222,9 +222,7 @@ int work_sleep(Work *w, uint64_t usec) {
         return sleep_or_cancel(w->cancel_fd, usec);
 }
 
-void work_no_cancel(void *world) {
-        Work *w = world;
-
+void work_no_cancel(Work *w) {
         if (w->cancel_fd < 0)
                 return;
         w->cancel_fd = -1;

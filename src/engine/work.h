@@ -117,6 +117,6 @@ char *work_package_path(const Work *w);
 
 /* Sleeps, or returns -ECANCELED when the operator cancels. */
 int work_sleep(Work *w, uint64_t usec) _must_check_;
-void work_no_cancel(void *world);
+void work_no_cancel(Work *w);
 
 extern const TxnOps work_ops;

@@ -323,8 +323,7 @@ static int run_all(Work *w, bool expects, Error **reterr) {
 
 /* ---- the steps ---- */
 
-static int abandon(void *world, Error **reterr) {
-        Work *w = world;
+static int abandon(Work *w, Error **reterr) {
         int r;
 
         r = program_stop_all(w, reterr);
@@ -362,16 +361,15 @@ static void forget_examination(Work *w) {
         w->etcd = etcd_client_free(w->etcd);
 }
 
-static int prepare_check(void *world, Error **reterr) {
-        if (install_skips_first_run(world))
+static int prepare_check(Work *w, Error **reterr) {
+        if (install_skips_first_run(w))
                 return 1;
 
         skip_step(reterr, RUNS_NEXT);
         return 0;
 }
 
-static int prepare_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int prepare_apply(Work *w, Error **reterr) {
         _cleanup_(installer_done) Installer i = {};
         int r;
 
@@ -388,8 +386,8 @@ static int prepare_apply(void *world, Error **reterr) {
         return restore_old_node_after(w, r);
 }
 
-static void prepare_foresee(void *world, StepForecast *f) {
-        f->skipped = !install_skips_first_run(world);
+static void prepare_foresee(Work *w, StepForecast *f) {
+        f->skipped = !install_skips_first_run(w);
         f->why = f->skipped ? RUNS_NEXT : "a rollback undoes this edit, unless the job is interrupted";
 }
 
@@ -402,8 +400,7 @@ const Step step_prepare_installer = {
         .abandon = abandon,
 };
 
-static int install_check(void *world, Error **reterr) {
-        Work *w = world;
+static int install_check(Work *w, Error **reterr) {
         int r;
 
         if (NOTES(w, install_notes).complete) {
@@ -429,8 +426,7 @@ static int install_check(void *world, Error **reterr) {
         return 1;
 }
 
-static int install_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int install_apply(Work *w, Error **reterr) {
         int r;
 
         forget_examination(w);
@@ -451,18 +447,18 @@ static int install_apply(void *world, Error **reterr) {
         return note_summary(w, reterr, "the first installer run has ended, and the new nodes have Deephaven");
 }
 
-static void install_again_foresee(void *world, StepForecast *f) {
-        f->skipped = ((Work *) world)->needless;
+static void install_again_foresee(Work *w, StepForecast *f) {
+        f->skipped = w->needless;
         f->runs_installer = !f->skipped;
         f->why = f->skipped ? "the installation is complete by then" : INSTALLER_IS_NOT_COUNTED;
 }
 
-static void install_foresee(void *world, StepForecast *f) {
-        f->skipped = NOTES(world, install_notes).complete;
+static void install_foresee(Work *w, StepForecast *f) {
+        f->skipped = NOTES(w, install_notes).complete;
         f->runs_installer = !f->skipped;
         f->why = f->skipped ? "the installation is complete" : INSTALLER_IS_NOT_COUNTED;
-        if (install_skips_first_run(world))
-                *f = (StepForecast){ .skipped = true, .why = explain_single_run(world) };
+        if (install_skips_first_run(w))
+                *f = (StepForecast){ .skipped = true, .why = explain_single_run(w) };
 }
 
 const Step step_install = {
@@ -497,10 +493,9 @@ Error *install_again_missing(Work *w) {
         return why;
 }
 
-static int install_again_check(void *world, Error **reterr) {
+static int install_again_check(Work *w, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         const char *obstacle;
-        Work *w = world;
         int r;
 
         if (NOTES(w, install_notes).complete) {
@@ -521,8 +516,7 @@ static int install_again_check(void *world, Error **reterr) {
         return 1;
 }
 
-static int install_again_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int install_again_apply(Work *w, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A step: one entry of a transaction's plan. A step is data: its functions get the world they work on as `world` and
+/* A step: one entry of a transaction's plan. A step is data: its functions get the state of the job as `w` and
  * keep nothing of their own. All of them may be called again after a crash, so each checks the world before it
  * changes it. On failure they return a negative errno and set *reterr (cause, host, the command that fixes it). */
 
@@ -9,6 +9,9 @@
 #include <stdbool.h>
 
 #include "basic/error.h"
+
+/* The state of a job. The engine defines it, and a transaction only passes it on. */
+typedef struct Work Work;
 
 /* What a step will come to, as far as can be known before it is run. */
 typedef struct StepForecast {
@@ -42,7 +45,7 @@ typedef struct Step {
 
         unsigned asks;      /* which hosts it needs beside those: the same bits */
         const char *undoes; /* what the undo comes to, as a clause ("they get their old files back"); NULL: nothing */
-        void (*foresee)(void *world, StepForecast *forecast); /* after the first step; NULL: nothing to say */
+        void (*foresee)(Work *w, StepForecast *forecast); /* after the first step; NULL: nothing to say */
 
         bool each_node; /* done for one node of the job after the other: plan_expand() makes a step of each */
         unsigned node;  /* which one this is for, from 1; 0: the job */
@@ -54,15 +57,15 @@ typedef struct Step {
                                   * last one */
 
         /* May it begin? 1: yes. 0: there is nothing to do, *reterr says why, the step is skipped. NULL: yes. */
-        int (*check)(void *world, Error **reterr);
-        int (*apply)(void *world, Error **reterr); /* NULL: nothing to change */
-        int (*prove)(void *world, Error **reterr); /* NULL: apply proves itself. Never changes anything */
+        int (*check)(Work *w, Error **reterr);
+        int (*apply)(Work *w, Error **reterr); /* NULL: nothing to change */
+        int (*prove)(Work *w, Error **reterr); /* NULL: apply proves itself. Never changes anything */
 
         /* Only of a point of no return: did it happen? 1 yes, 0 no. Asked when an intent has no "done". */
-        int (*happened)(void *world, Error **reterr);
+        int (*happened)(Work *w, Error **reterr);
 
         /* Only of what can neither be undone nor tried again, as the vendor's installer: ends what may still run of it
          * when its worker has died. Where such a step fails, the transaction ends as failed; what was done before the
          * point of no return is undone, what was done after it stays. */
-        int (*abandon)(void *world, Error **reterr);
+        int (*abandon)(Work *w, Error **reterr);
 } Step;

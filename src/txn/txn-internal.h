@@ -26,7 +26,7 @@ struct Txn {
         const char *death;     /* how the last worker has ended, or NULL */
         const TxnOps *ops;
         TxnLimits limits;
-        void *world;
+        Work *work;
 };
 
 /* Index of the step that is the point of no return; where the plan has none, of the last one. */

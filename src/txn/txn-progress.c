@@ -64,12 +64,12 @@ void txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
         skip_newer_steps(t);
 }
 
-int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
-            void *world, Txn **ret, Error **reterr) {
+int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits, Work *w,
+            Txn **ret, Error **reterr) {
         _cleanup_(txn_freep) Txn *t = xcalloc(1, sizeof(Txn));
         int r;
 
-        *t = (Txn){ .ops = ops, .limits = *limits, .world = world };
+        *t = (Txn){ .ops = ops, .limits = *limits, .work = w };
 
         r = txn_log_open(dir, /* create= */ true, &t->log, reterr);
         if (r < 0)
@@ -131,7 +131,7 @@ bool txn_is_abandoned(const Txn *t, size_t i) {
 TxnState txn_end_in(const Txn *t, size_t i) {
         if (txn_is_abandoned(t, i))
                 return TXN_FAILED;
-        if (t->ops->is_refusal && t->ops->is_refusal(t->world))
+        if (t->ops->is_refusal && t->ops->is_refusal(t->work))
                 return TXN_REFUSED;
         return nothing_asked(t) ? TXN_REFUSED : TXN_ROLLED_BACK;
 }

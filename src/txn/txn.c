@@ -16,14 +16,14 @@ static _unused_ const char *phase(const Txn *t) {
 /* ---- writing and reporting ---- */
 
 static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const Error *why, bool again) {
-        t->ops->report(t->world, &(TxnReport){ .phase = phase,
-                                               .step = t->steps[i],
-                                               .error = error,
-                                               .why = why ? why->text : NULL,
-                                               .cause = why ? error_first_cause(why, error) : NULL,
-                                               .again = again,
-                                               .since = t->since,
-                                               .until = t->until });
+        t->ops->report(t->work, &(TxnReport){ .phase = phase,
+                                              .step = t->steps[i],
+                                              .error = error,
+                                              .why = why ? why->text : NULL,
+                                              .cause = why ? error_first_cause(why, error) : NULL,
+                                              .again = again,
+                                              .since = t->since,
+                                              .until = t->until });
 }
 
 /* It is tried again until then. */
@@ -40,7 +40,7 @@ static void report_failure(Txn *t, TxnPhase phase, size_t i, int error, const Er
 static const Step *enter_step(Txn *t, size_t i) {
         t->at = i;
         if (t->ops->enter)
-                t->ops->enter(t->world, t->steps[i], (unsigned) i + 1, (unsigned) t->n_steps);
+                t->ops->enter(t->work, t->steps[i], (unsigned) i + 1, (unsigned) t->n_steps);
         return t->steps[i];
 }
 
@@ -72,7 +72,7 @@ static int write_end(Txn *t, TxnState state, const Error *why, const Error *caus
         int r;
 
         if (state == TXN_STUCK && t->ops->advice)
-                advice = t->ops->advice(t->world);
+                advice = t->ops->advice(t->work);
         again = state == TXN_STUCK && txn_was_stuck(records, why, advice);
         fields.advice = advice;
         FAILPOINT(t->committed ? "forward" : "undo", "end", "before");
@@ -85,18 +85,18 @@ static int write_end(Txn *t, TxnState state, const Error *why, const Error *caus
                 text = error_new("%s. %s", why ?: PLAIN("stuck"), advice);
         why = text ?: why;
         t->ops->report(
-                t->world,
+                t->work,
                 &(TxnReport){ .phase = TXN_PHASE_END, .state = state, .why = why ? why->text : NULL, .again = again });
         return state;
 }
 
 static int conclude(Txn *t, TxnState state, Error **reterr) {
-        return t->ops->conclude ? t->ops->conclude(t->world, state, reterr) : 0;
+        return t->ops->conclude ? t->ops->conclude(t->work, state, reterr) : 0;
 }
 
 static void announce_end(Txn *t, TxnState state, const Error *why, bool complete) {
         if (t->ops->ending)
-                t->ops->ending(t->world, state, why, complete);
+                t->ops->ending(t->work, state, why, complete);
 }
 
 static int end_for(Txn *t, TxnState state, const Error *why, const Error *cause, Error **reterr) {
@@ -123,7 +123,7 @@ static int end_complete(Txn *t, TxnState state, const Error *why, Error **reterr
         if (r < 0)
                 return r;
 
-        missing = t->ops->missing ? t->ops->missing(t->world) : NULL;
+        missing = t->ops->missing ? t->ops->missing(t->work) : NULL;
         if (missing) {
                 text = why ? error_new("%s; %s", why, missing) : NULL;
                 why = text ?: missing;
@@ -136,18 +136,18 @@ static int end_complete(Txn *t, TxnState state, const Error *why, Error **reterr
 
 /* Before something is tried again. -ESHUTDOWN: not by this worker, as its host shuts down and must not wait for it. */
 static int wait_for_retry(Txn *t, Error **reterr) {
-        if (t->ops->going_down && t->ops->going_down(t->world))
+        if (t->ops->going_down && t->ops->going_down(t->work))
                 return fail(reterr, -ESHUTDOWN, SHUTTING_DOWN);
-        t->ops->pause(t->world, t->limits.pause_usec);
+        t->ops->pause(t->work, t->limits.pause_usec);
         return 0;
 }
 
 static TxnWayOut find_way_out(const Txn *t, const Error *why) {
-        if (t->ops->give_up && t->ops->give_up(t->world))
+        if (t->ops->give_up && t->ops->give_up(t->work))
                 return TXN_TRY_AGAIN;
         if (!t->ops->way_out)
                 return TXN_NO_WAY_OUT;
-        return t->ops->way_out(t->world, why);
+        return t->ops->way_out(t->work, why);
 }
 
 /* ---- forward ---- */
@@ -156,7 +156,7 @@ static int take_snapshot(Txn *t, size_t i, Error **reterr) {
         _cleanup_json_ json_t *digests = json_object();
         int r;
 
-        r = t->ops->snapshot(t->world, t->steps[i], digests, reterr);
+        r = t->ops->snapshot(t->work, t->steps[i], digests, reterr);
         if (r < 0)
                 return r;
         return txn_log_append(t->log, TXN_RECORD_SNAPSHOT,
@@ -180,11 +180,11 @@ static int apply_step(Txn *t, size_t i, Error **reterr) {
                 if (r < 0)
                         return r;
         }
-        r = s->apply ? s->apply(t->world, reterr) : 0;
+        r = s->apply ? s->apply(t->work, reterr) : 0;
         if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
         FAILPOINT(phase(t), s->name, "applied");
-        return s->prove ? s->prove(t->world, reterr) : 0;
+        return s->prove ? s->prove(t->work, reterr) : 0;
 }
 
 /* One record says both that the point of no return was passed and that the transaction succeeds: no crash comes
@@ -203,7 +203,7 @@ static int finish_step(Txn *t, size_t i, Error **reterr) {
         if (s->point_of_no_return) {
                 FAILPOINT(phase(t), s->name, "after-commit");
                 t->committed = true;
-                t->ops->no_cancel(t->world);
+                t->ops->no_cancel(t->work);
         }
 
         report_phase(t, TXN_PHASE_DONE, i, 0, NULL, false);
@@ -227,10 +227,10 @@ static int run_step(Txn *t, size_t i, Error **reterr) {
         _cleanup_free_ Error *text = NULL;
         int r;
 
-        r = t->ops->may_begin && !t->committed ? t->ops->may_begin(t->world, s, &text) : 1;
+        r = t->ops->may_begin && !t->committed ? t->ops->may_begin(t->work, s, &text) : 1;
         if (r > 0) {
                 report_phase(t, TXN_PHASE_INTENT, i, 0, NULL, t->progress[i] == STEP_BEGUN);
-                r = s->check ? s->check(t->world, &text) : 1;
+                r = s->check ? s->check(t->work, &text) : 1;
         }
         if (r < 0)
                 return fail_with(reterr, r, text);
@@ -269,7 +269,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
         int r;
 
         if (!t->back) {
-                r = t->ops->undo_commit(t->world, reterr);
+                r = t->ops->undo_commit(t->work, reterr);
                 if (r < 0)
                         return r;
                 FAILPOINT("undo", "commit", "applied");
@@ -277,7 +277,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
                 if (r < 0)
                         return r;
         }
-        r = t->ops->undo(t->world, reterr);
+        r = t->ops->undo(t->work, reterr);
         if (r < 0)
                 return r;
         FAILPOINT("undo", NULL, "applied");
@@ -287,7 +287,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
 }
 
 static bool use_waiting_time(Txn *t) {
-        return txn_is_decided(t) && t->ops->while_waiting && t->ops->while_waiting(t->world, now_boot() - t->since);
+        return txn_is_decided(t) && t->ops->while_waiting && t->ops->while_waiting(t->work, now_boot() - t->since);
 }
 
 /* As often as it takes until the deadline. */
@@ -295,7 +295,7 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         int r;
 
-        t->ops->no_cancel(t->world);
+        t->ops->no_cancel(t->work);
         FAILPOINT("undo", NULL, "before-intent");
         r = t->undoing ? 0 : txn_log_append(t->log, TXN_RECORD_UNDO, NULL, reterr);
         if (r < 0)
@@ -337,7 +337,7 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
         int r;
 
         if (error == -ECANCELED && t->ops->canceled && !txn_is_abandoned(t, i))
-                canceled = t->ops->canceled(t->world);
+                canceled = t->ops->canceled(t->work);
         why = canceled ?: why;
         text = error_new("%s" STEP_NAME_SEPARATOR "%s", t->steps[i]->name, CAUSE(why, error));
 
@@ -392,7 +392,7 @@ static int go_forward(Txn *t, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         _cleanup_free_ Error *reported = last_words(t);
 
-        t->ops->no_cancel(t->world);
+        t->ops->no_cancel(t->work);
         for (size_t i = txn_commit_of(t) + 1; i < t->n_steps; i++) {
                 int r = t->progress[i] == STEP_DONE || t->progress[i] == STEP_SKIPPED
                                 ? 0
@@ -418,13 +418,13 @@ static int happened(Txn *t, Error **reterr) {
         if (t->reverted || t->back || t->progress[i] != STEP_BEGUN || !t->steps[i]->point_of_no_return)
                 return 0;
 
-        t->ops->no_cancel(t->world);
+        t->ops->no_cancel(t->work);
         (void) enter_step(t, i);
         reported = last_words(t);
         begin_tries(t, deadline);
         for (;;) {
                 _cleanup_free_ Error *text = NULL, *why = NULL;
-                int r = t->steps[i]->happened(t->world, &why);
+                int r = t->steps[i]->happened(t->work, &why);
 
                 if (r >= 0)
                         return r;
@@ -503,7 +503,7 @@ static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         _cleanup_free_ Error *text = error_new("%s" STEP_NAME_SEPARATOR "it was interrupted, because its worker %s",
                                                s->name, t->death ?: "or its host went down");
         const Error *why = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_FAILED, s->name, NULL) ? cause : text;
-        int r = s->abandon(t->world, reterr);
+        int r = s->abandon(t->work, reterr);
 
         return r < 0 ? r : t->committed ? txn_end(t, TXN_FAILED, why, reterr) : go_back(t, TXN_FAILED, why, reterr);
 }

@@ -46,51 +46,51 @@ typedef enum TxnWayOut {
 
 typedef struct TxnOps {
         /* Before any function of a step is called: which one they are about from now on. Index from 1. May be NULL. */
-        void (*enter)(void *world, const Step *step, unsigned index, unsigned count);
+        void (*enter)(Work *w, const Step *step, unsigned index, unsigned count);
         /* Snapshots every host that `step` changes; adds "HOST": "digest" pairs to `digests`. Idempotent. */
-        int (*snapshot)(void *world, const Step *step, json_t *digests, Error **reterr);
+        int (*snapshot)(Work *w, const Step *step, json_t *digests, Error **reterr);
         /* Undoes the point of no return, as it may have happened in part, or come yet: once this is done, it never
          * will. */
-        int (*undo_commit)(void *world, Error **reterr);
+        int (*undo_commit)(Work *w, Error **reterr);
         /* Then reverts all changes of the steps and unlocks, each host by itself: once unlocked, it may be changed by
          * others. Called again after a failure or a crash, and also if nothing was changed, so it checks the world
          * first. */
-        int (*undo)(void *world, Error **reterr);
+        int (*undo)(Work *w, Error **reterr);
         /* From now on nothing may be canceled: the transaction goes back, or forward after its commit. */
-        void (*no_cancel)(void *world);
+        void (*no_cancel)(Work *w);
         /* Reports to the journal and the status line. Never fails. */
-        void (*report)(void *world, const TxnReport *report);
+        void (*report)(Work *w, const TxnReport *report);
         /* Waits before an undo or a forward step is tried again. */
-        void (*pause)(void *world, uint64_t usec);
+        void (*pause)(Work *w, uint64_t usec);
         /* Whether this host is shutting down: then nothing is tried again, and the next boot goes on. May be NULL. */
-        bool (*going_down)(void *world);
+        bool (*going_down)(Work *w);
         /* A sentence on what else to do where the transaction is stuck, or NULL; the caller frees it. May be NULL. */
-        Error *(*advice)(void *world);
+        Error *(*advice)(Work *w);
         /* Called before a rollback is tried again, with the time since its first failure, if no retry can complete
          * the transaction instead. Returns true if it has done something that takes time. May be NULL. */
-        bool (*while_waiting)(void *world, uint64_t waited);
+        bool (*while_waiting)(Work *w, uint64_t waited);
         /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
          * otherwise the transaction is stuck. May be NULL. */
-        bool (*give_up)(void *world);
+        bool (*give_up)(Work *w);
         /* Called after that, with the last failure: whether the transaction rather ends as failed than is stuck. May be
  * NULL. */
-        TxnWayOut (*way_out)(void *world, const Error *why);
+        TxnWayOut (*way_out)(Work *w, const Error *why);
         /* Returns a sentence on what a completed or rolled-back transaction has not achieved, which makes it failed, or
          * NULL. Caller frees. May be NULL. */
-        Error *(*missing)(void *world);
+        Error *(*missing)(Work *w);
         /* Called before the end is written, and before missing(). An error leaves the transaction to its recovery. May
          * be NULL. */
-        int (*conclude)(void *world, TxnState state, Error **reterr);
+        int (*conclude)(Work *w, TxnState state, Error **reterr);
         /* Called last before the end is written, with the final state and its reason, which may be NULL. `complete`
          * tells that every step was done, or undone. Never fails. May be NULL. */
-        void (*ending)(void *world, TxnState state, const Error *why, bool complete);
+        void (*ending)(Work *w, TxnState state, const Error *why, bool complete);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
-        int (*may_begin)(void *world, const Step *step, Error **reterr);
+        int (*may_begin)(Work *w, const Step *step, Error **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
-        Error *(*canceled)(void *world);
+        Error *(*canceled)(Work *w);
         /* Whether a transaction that goes back ends as refused, although it has begun steps that change something. May
          * be NULL. */
-        bool (*is_refusal)(void *world);
+        bool (*is_refusal)(Work *w);
 } TxnOps;
 
 typedef struct TxnLimits {
@@ -99,8 +99,8 @@ typedef struct TxnLimits {
 } TxnLimits;
 
 /* `steps` (n of them) and `ops` are borrowed and must outlive the transaction. */
-int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
-            void *world, Txn **ret, Error **reterr) _must_check_;
+int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits, Work *w,
+            Txn **ret, Error **reterr) _must_check_;
 Txn *txn_free(Txn *t);
 DEFINE_CLEANUP(Txn *, txn_free)
 

@@ -156,11 +156,11 @@ static int die_or_fail(const char *step, Error **reterr) {
 
 /* ---- the steps ---- */
 
-static int look(void *world, Error **reterr) {
+static int look(Work *work, Error **reterr) {
         return path_exists(in("world/lone")) == 1 ? 1 : fail(reterr, -ENOENT, "there is no world");
 }
 
-static int lock_apply(void *world, Error **reterr) {
+static int lock_apply(Work *work, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -174,7 +174,7 @@ static int make_config(void) {
         return r < 0 ? r : scribble("world/etc/fresh", "fresh\n", 0600, 12, 34);
 }
 
-static int config_apply(void *world, Error **reterr) {
+static int config_apply(Work *work, Error **reterr) {
         return stage("config", make_config, reterr);
 }
 
@@ -191,7 +191,7 @@ static int make_clients(void) {
         return r < 0 ? r : scribble("world/etc/clients/sub/d.pem", "new d\n", 0600, 0, 0);
 }
 
-static int clients_apply(void *world, Error **reterr) {
+static int clients_apply(Work *work, Error **reterr) {
         return stage("clients", make_clients, reterr);
 }
 
@@ -205,7 +205,7 @@ static int make_settings(void) {
         return r < 0 ? r : scribble("world/etc/settings", "new settings\n", 0640, 0, 0);
 }
 
-static int script_apply(void *world, Error **reterr) {
+static int script_apply(Work *work, Error **reterr) {
         return stage("script", make_settings, reterr);
 }
 
@@ -217,15 +217,15 @@ static int make_links(void) {
                        : 0;
 }
 
-static int links_apply(void *world, Error **reterr) {
+static int links_apply(Work *work, Error **reterr) {
         return stage("links", make_links, reterr);
 }
 
-static int links_prove(void *world, Error **reterr) {
+static int links_prove(Work *work, Error **reterr) {
         return die_or_fail("links", reterr);
 }
 
-static int promote_apply(void *world, Error **reterr) {
+static int promote_apply(Work *work, Error **reterr) {
         int r;
 
         if (streq(orders.before, "promote"))
@@ -234,7 +234,7 @@ static int promote_apply(void *world, Error **reterr) {
         return r < 0 ? r : die_or_fail("promote", reterr);
 }
 
-static int promote_happened(void *world, Error **reterr) {
+static int promote_happened(Work *work, Error **reterr) {
         return path_exists(in("world/promoted"));
 }
 
@@ -244,12 +244,12 @@ static int make_end(void) {
         return r < 0 ? r : scribble("world/later", "made later\n", 0644, 0, 0);
 }
 
-static int finish_apply(void *world, Error **reterr) {
+static int finish_apply(Work *work, Error **reterr) {
         return stage("finish", make_end, reterr);
 }
 
 /* As a host does that is released: what is not needed goes, and nobody waits for it. */
-static int release(void *world, Error **reterr) {
+static int release(Work *work, Error **reterr) {
         int r = remove_tree(in("copies"));
 
         if (r >= 0)
@@ -260,14 +260,14 @@ static int release(void *world, Error **reterr) {
 }
 
 /* A voter stays one: only an undo that did not look would remove it. */
-static int undo_commit(void *world, Error **reterr) {
-        int r = promote_happened(world, reterr);
+static int undo_commit(Work *work, Error **reterr) {
+        int r = promote_happened(work, reterr);
 
         return r > 0 ? fail(reterr, -EBUSY, "what has happened is not undone") : forget("world/promoted");
 }
 
 /* Newest first, and then the proof. */
-static int undo(void *world, Error **reterr) {
+static int undo(Work *work, Error **reterr) {
         _cleanup_strv_ char **made = NULL, **differences = NULL;
         int r = snapshot_list(in("store"), /* made= */ true, &made, reterr);
 
@@ -280,7 +280,7 @@ static int undo(void *world, Error **reterr) {
                 r = 0;
         if (r > 0)
                 return fail(reterr, -EUCLEAN, "not as it was: %s", differences[0]);
-        return r < 0 ? r : release(world, reterr);
+        return r < 0 ? r : release(work, reterr);
 }
 
 static const Step all[] = {
@@ -302,7 +302,7 @@ static const Step *const steps[] = { all, all + 1, all + 2, all + 3, all + 4, al
 
 /* ---- the transaction ---- */
 
-static int ops_snapshot(void *world, const Step *step, json_t *digests, Error **reterr) {
+static int ops_snapshot(Work *work, const Step *step, json_t *digests, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -313,17 +313,17 @@ static int ops_snapshot(void *world, const Step *step, json_t *digests, Error **
         return json_object_set_new(digests, "here", json_string(digest)) < 0 ? -ENOMEM : 0;
 }
 
-static void ops_no_cancel(void *world) {
+static void ops_no_cancel(Work *work) {
         promise_log("txn");
 }
 
-static void ops_report(void *world, const TxnReport *report) {
+static void ops_report(Work *work, const TxnReport *report) {
         promise_log("txn");
         if (report->phase == TXN_PHASE_END)
                 promise_end(report->state);
 }
 
-static void ops_pause(void *world, uint64_t usec) {
+static void ops_pause(Work *work, uint64_t usec) {
 }
 
 static const TxnOps ops = {

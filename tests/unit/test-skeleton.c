@@ -7,7 +7,7 @@
 #include "engine/steps/skeleton.h"
 #include "work-fixture.h"
 
-static int place_of(const Plan *plan, int (*apply)(void *world, Error **reterr)) {
+static int place_of(const Plan *plan, int (*apply)(Work *w, Error **reterr)) {
         for (unsigned i = 0; i < plan->n; i++)
                 if (plan->steps[i]->apply == apply)
                         return (int) i;

@@ -65,11 +65,11 @@ static int undo_from(unsigned end, unsigned begin, Error **reterr) {
         return 0;
 }
 
-static int undo_commit(void *world, Error **reterr) {
+static int undo_commit(Work *work, Error **reterr) {
         return undo_from(STEPS, COMMIT, reterr);
 }
 
-static int undo(void *world, Error **reterr) {
+static int undo(Work *work, Error **reterr) {
         assert_false(w->bit[COMMIT]);
         return undo_from(COMMIT, 0, reterr);
 }
@@ -79,13 +79,13 @@ static int happened(unsigned i, Error **reterr) {
 }
 
 #define STEP_FUNCTIONS(i)                                                                                              \
-        static int check##i(void *world, Error **e) {                                                                  \
+        static int check##i(Work *work, Error **e) {                                                                   \
                 return check(i, e);                                                                                    \
         }                                                                                                              \
-        static int apply##i(void *world, Error **e) {                                                                  \
+        static int apply##i(Work *work, Error **e) {                                                                   \
                 return apply(i, e);                                                                                    \
         }                                                                                                              \
-        static int prove##i(void *world, Error **e) {                                                                  \
+        static int prove##i(Work *work, Error **e) {                                                                   \
                 return prove(i, e);                                                                                    \
         }
 STEP_FUNCTIONS(0)
@@ -94,7 +94,7 @@ STEP_FUNCTIONS(2)
 STEP_FUNCTIONS(3)
 STEP_FUNCTIONS(4)
 
-static int happened3(void *world, Error **reterr) {
+static int happened3(Work *work, Error **reterr) {
         return happened(3, reterr);
 }
 
@@ -113,17 +113,17 @@ static const Step all[STEPS] = {
 };
 const Step *plan[STEPS];
 
-static int snapshot(void *world, const Step *step, json_t *digests, Error **reterr) {
+static int snapshot(Work *work, const Step *step, json_t *digests, Error **reterr) {
         for (unsigned i = 0; i < STEPS; i++)
                 w->snapshots[i] += step == plan[i];
         return json_object_set_new(digests, "host", json_string(step->name));
 }
 
-static void no_cancel(void *world) {
+static void no_cancel(Work *work) {
         w->no_cancel = true;
 }
 
-static void report(void *world, const TxnReport *r) {
+static void report(Work *work, const TxnReport *r) {
         if (r->why)
                 (void) snprintf(w->last_why, sizeof(w->last_why), "%s", r->why);
         w->loud += !r->again;
@@ -133,14 +133,14 @@ static void report(void *world, const TxnReport *r) {
                 w->ended = r->state;
 }
 
-static void pause_nothing(void *world, uint64_t usec) {
+static void pause_nothing(Work *work, uint64_t usec) {
 }
 
-static bool going_down(void *world) {
+static bool going_down(Work *work) {
         return w->down;
 }
 
-static int may_begin(void *world, const Step *step, Error **reterr) {
+static int may_begin(Work *work, const Step *step, Error **reterr) {
         unsigned i = 0;
         int r;
 
@@ -150,7 +150,7 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
         return r < 0 ? r : 1;
 }
 
-static bool give_up(void *world) {
+static bool give_up(Work *work) {
         bool given_up = w->gives_up;
 
         w->gives_up = false;
@@ -158,7 +158,7 @@ static bool give_up(void *world) {
         return given_up;
 }
 
-static Error *missing(void *world) {
+static Error *missing(Work *work) {
         return w->missing ? error_new("one is missing") : NULL;
 }
 
@@ -195,7 +195,7 @@ void new_world(void) {
                 plan[i] = all + i;
 }
 
-static int abandon(void *world, Error **reterr) {
+static int abandon(Work *work, Error **reterr) {
         w->abandoned++;
         return 0;
 }

@@ -113,9 +113,8 @@ int lost_host_recall(Work *w, const char *address, Error **reterr) {
         return leave_out_on_request(w, address, reterr);
 }
 
-bool lost_host_give_up(void *world) {
+bool lost_host_give_up(Work *w) {
         bool given_up = false;
-        Work *w = world;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 /* A rollback calls every host, whereas a step may keep failing at a node's etcd before it does so. */

@@ -21,7 +21,7 @@ int lost_host_leave_out(Work *w, Host *h, const Error *why, Error **reterr) _mus
 int lost_host_recall(Work *w, const char *address, Error **reterr) _must_check_;
 
 /* For TxnOps: gives up unreachable new nodes, without confirmation, once retries have run out. */
-bool lost_host_give_up(void *world);
+bool lost_host_give_up(Work *w);
 /* Returns a sentence naming the new nodes that a completed job lacks, or NULL if there are none. Caller frees. */
 Error *lost_host_missing(Work *w);
 

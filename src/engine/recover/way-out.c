@@ -67,8 +67,7 @@ static bool has_waited_enough(const Work *w) {
                (since > 0 && now_real() >= since + STUCK_BUDGETS * w->config->recover_budget_usec);
 }
 
-TxnWayOut way_out_find(void *world, const Error *why) {
-        Work *w = world;
+TxnWayOut way_out_find(Work *w, const Error *why) {
         bool skips = !txn_is_undoing(w->transaction) && w->step->dispensable; /* "dhetcd rollback" has no step. */
         Host *h;
 

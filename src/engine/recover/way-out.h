@@ -7,4 +7,4 @@
  * have run out while a quorum serves, a job gives up the other hosts on which it fails, or else the step. It then ends
  * as failed, and unlocks. Those hosts catch up by the history. A change of members is stuck for a while first: nothing
  * was wrong before it, and it can still succeed or put everything back. */
-TxnWayOut way_out_find(void *world, const Error *why);
+TxnWayOut way_out_find(Work *w, const Error *why);

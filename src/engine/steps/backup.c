@@ -250,15 +250,11 @@ int backup_save(Work *w, const char *reason, Error **reterr) {
         return NOTE(w, job_notes, backup, &backup, reterr);
 }
 
-static int backup_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int backup_apply(Work *w, Error **reterr) {
         return backup_save(w, w->request->kind->leaves_out ? BACKUP_REPLACED : BACKUP_JOB, reterr);
 }
 
-static void backup_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void backup_foresee(Work *w, StepForecast *f) {
         f->seconds = 1 + (unsigned) (w->db_size / BYTES_PER_SEC);
         f->why = "the backup is kept, even after a rollback";
 }
@@ -272,10 +268,9 @@ const Step step_backup = {
 };
 
 /* The job's own ID is for its later backup. */
-static int first_backup_apply(void *world, Error **reterr) {
+static int first_backup_apply(Work *w, Error **reterr) {
         _cleanup_(saving_done) Saving s = {};
         char id[JOB_ID_DIGITS + 1];
-        Work *w = world;
         int r;
 
         r = job_random_id(id);

@@ -379,8 +379,7 @@ int examine_and_announce(Work *w, Error **reterr) {
         return 0;
 }
 
-int examine_apply(void *world, Error **reterr) {
-        Work *w = world;
+int examine_apply(Work *w, Error **reterr) {
         int r;
 
         r = examine_and_announce(w, reterr);

@@ -48,7 +48,7 @@ int examine_run(Work *w, Error **reterr) _must_check_;
 int examine_and_announce(Work *w, Error **reterr) _must_check_;
 
 /* The step: does that, notes the baseline, and saves the roster. */
-int examine_apply(void *world, Error **reterr) _must_check_;
+int examine_apply(Work *w, Error **reterr) _must_check_;
 
 /* ---- for the stages ---- */
 

@@ -119,16 +119,16 @@ int finish_clients(Work *w, Host *h, Error **reterr) {
                               &(ConfigureRequest){ .membership = &membership, .renew = true }, CALL_TIMEOUT, reterr);
 }
 
-static int finish_apply(void *world, Error **reterr) {
+static int finish_apply(Work *w, Error **reterr) {
         int r;
 
-        r = on_hosts(world, lacks_certificates, describe_host, reterr);
+        r = on_hosts(w, lacks_certificates, describe_host, reterr);
         if (r < 0)
                 return r;
-        return on_hosts(world, NULL, apply_to_host, reterr);
+        return on_hosts(w, NULL, apply_to_host, reterr);
 }
 
-static void finish_foresee(void *world, StepForecast *f) {
+static void finish_foresee(Work *w, StepForecast *f) {
         f->why = "a running etcd does not read these files, so no restart is needed";
 }
 

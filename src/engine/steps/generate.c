@@ -137,8 +137,7 @@ static int trust_package(Work *w, const char *path, Error **reterr) {
         return distribute_plan(w, reterr); /* whoever takes the job over must trust them as well */
 }
 
-static int generate_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int generate_apply(Work *w, Error **reterr) {
         _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
         _cleanup_(package_info_freep) PackageInfo *package = NULL;
         int r;
@@ -166,7 +165,7 @@ static int generate_apply(void *world, Error **reterr) {
         return trust_package(w, to, reterr);
 }
 
-static void generate_foresee(void *world, StepForecast *f) {
+static void generate_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "config_generator.sh works on copies, and the cluster keeps its ID and its passwords";
 }

@@ -210,8 +210,7 @@ static int begin_with_locks(Work *w, Error **reterr) {
         return on_hosts(w, NULL, snapshot_host, reterr);
 }
 
-int lock_apply(void *world, Error **reterr) {
-        Work *w = world;
+int lock_apply(Work *w, Error **reterr) {
         bool repeatable = w->plan->examination->flags & EXAMINE_REPEATABLE;
         uint64_t timeout = repeatable ? w->request->wait_timeout : 0;
 

@@ -28,6 +28,6 @@
 #define STEP_VERIFY(...) (&(const Step){ .asks = CHANGES_ALL, .dispensable = true, .apply = verify_apply, __VA_ARGS__ })
 
 /* For Step.happened, where the job can go back at any time: without the commit record in its log, it does. */
-static inline int happened_only_if_logged(void *world, Error **reterr) {
+static inline int happened_only_if_logged(Work *w, Error **reterr) {
         return 0;
 }

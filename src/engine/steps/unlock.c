@@ -94,15 +94,14 @@ static int note_result(Work *w, Error **reterr) {
 /* ---- the step ---- */
 
 /* Comes before the snapshot, which has to show each host as the job leaves it. */
-static int unlock_check(void *world, Error **reterr) {
-        int r = lost_host_catch_up(world, reterr);
+static int unlock_check(Work *w, Error **reterr) {
+        int r = lost_host_catch_up(w, reterr);
 
         return r < 0 ? r : 1;
 }
 
-static int unlock_apply(void *world, Error **reterr) {
+static int unlock_apply(Work *w, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
-        Work *w = world;
         int r;
 
         relay_scripts(w);

@@ -105,8 +105,7 @@ int verify_find_lasting(Work *w, const Verification *how, Error **ret_found, Err
         return note_tolerance(w, &verdict.view, reterr);
 }
 
-int verify_apply(void *world, Error **reterr) {
-        Work *w = world;
+int verify_apply(Work *w, Error **reterr) {
         const Verification *how = w->plan->verification;
         _cleanup_free_ Error *found = NULL;
         int r;

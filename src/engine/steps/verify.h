@@ -16,7 +16,7 @@ typedef struct Verification {
 } Verification;
 
 /* The step. Fails, to be tried again, where the job cannot be completed yet. */
-int verify_apply(void *world, Error **reterr) _must_check_;
+int verify_apply(Work *w, Error **reterr) _must_check_;
 
 /* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
 int verify_rollback(Work *w, Error **reterr) _must_check_;

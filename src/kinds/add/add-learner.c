@@ -40,8 +40,7 @@ static int find_added_member(Work *w, void *userdata, Error **reterr) {
         return 1;
 }
 
-static int add_learner_check(void *world, Error **reterr) {
-        Work *w = world;
+static int add_learner_check(Work *w, Error **reterr) {
         EtcdMember m;
         int r = work_wait_out(w, find_added_member, &m, reterr);
 
@@ -97,9 +96,8 @@ static int try_add_learner(Work *w, void *userdata, Error **reterr) {
         return find_added_member(w, &a->learner, reterr) ?: r;
 }
 
-static int add_learner_apply(void *world, Error **reterr) {
+static int add_learner_apply(Work *w, Error **reterr) {
         const Retry retry = { UNHEALTHY_TIMEOUT, ADD_INTERVAL, etcd_error_is_transient };
-        Work *w = world;
         Host *new = learner_host(w);
         Addition addition = {};
         int r;
@@ -113,8 +111,7 @@ static int add_learner_apply(void *world, Error **reterr) {
         return distribute_plan(w, reterr);
 }
 
-static int add_learner_prove(void *world, Error **reterr) {
-        Work *w = world;
+static int add_learner_prove(Work *w, Error **reterr) {
         EtcdMember m;
         int r = work_wait_out(w, find_added_member, &m, reterr);
 
@@ -125,7 +122,7 @@ static int add_learner_prove(void *world, Error **reterr) {
         return 0;
 }
 
-static void add_learner_foresee(void *world, StepForecast *f) {
+static void add_learner_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "a learner has no vote, so the quorum does not change. etcd waits 5 s after any member's restart";
 }
@@ -146,19 +143,19 @@ const Step step_add_learner = {
 
 /* etcd adds no member for 5 s after any member's restart, so the first node is added before them. Not with fewer than
  * three voters: if one of those did not come back, the undo would have no quorum to remove the learner with. */
-static int add_early_check(void *world, Error **reterr) {
+static int add_early_check(Work *w, Error **reterr) {
         int r;
 
-        if (work_members(world) < EARLY_VOTERS_MIN) {
+        if (work_members(w) < EARLY_VOTERS_MIN) {
                 skip_step(reterr, TOO_FEW_VOTERS);
                 return 0;
         }
-        r = step_trust_new_ca.check(world, reterr);
-        return r <= 0 ? r : add_learner_check(world, reterr);
+        r = step_trust_new_ca.check(w, reterr);
+        return r <= 0 ? r : add_learner_check(w, reterr);
 }
 
-static void add_early_foresee(void *world, StepForecast *f) {
-        f->skipped = work_members(world) < EARLY_VOTERS_MIN;
+static void add_early_foresee(Work *w, StepForecast *f) {
+        f->skipped = work_members(w) < EARLY_VOTERS_MIN;
         f->why = f->skipped ? TOO_FEW_VOTERS
                             : "only if the CA is new; adding the learner after the restarts would take 5 s longer";
 }

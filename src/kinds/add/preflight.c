@@ -252,7 +252,7 @@ const Examination add_examination = {
         .judge = judge_addition,
 };
 
-void preflight_foresee(void *world, StepForecast *f) {
+void preflight_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "nothing is changed unless all checks pass";
 }

@@ -9,7 +9,7 @@ extern const Examination add_examination;
 
 int preflight_check_members(Work *w, Examined *x, Error **reterr) _must_check_;
 int preflight_check_hosts(Work *w, Examined *x, Error **reterr) _must_check_;
-void preflight_foresee(void *world, StepForecast *f);
+void preflight_foresee(Work *w, StepForecast *f);
 
 /* Fails with -EUCLEAN if a member certainly cannot start again. Call this after the findings have been judged, because
  * a host with an earlier release lacks the method. */

@@ -102,8 +102,7 @@ static int has_vote(Work *w, Error **reterr) {
 }
 
 /* The job has happened where all of its nodes vote. */
-static int promote_happened(void *world, Error **reterr) {
-        Work *w = world;
+static int promote_happened(Work *w, Error **reterr) {
         int r = cluster_wait_late(w, reterr);
 
         if (r >= 0)
@@ -114,18 +113,18 @@ static int promote_happened(void *world, Error **reterr) {
         return r;
 }
 
-static int promote_check(void *world, Error **reterr) {
+static int promote_check(Work *w, Error **reterr) {
         int r;
 
-        r = learner_warn_if_slow(world);
+        r = learner_warn_if_slow(w);
         if (r < 0)
                 return r;
 
-        r = gate_pass(world, MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES, reterr);
+        r = gate_pass(w, MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES, reterr);
         if (r < 0)
                 return r;
 
-        r = promote_wait(world, reterr);
+        r = promote_wait(w, reterr);
         if (r < 0)
                 return r;
 
@@ -167,12 +166,12 @@ static int promote_once(Work *w, void *userdata, Error **reterr) {
         return has_vote(w, reterr) ?: r;
 }
 
-static int promote_apply(void *world, Error **reterr) {
+static int promote_apply(Work *w, Error **reterr) {
         const Retry retry = { .timeout = PROMOTE_TIMEOUT, .is_transient = etcd_error_is_transient };
         bool requested = false;
         int r;
 
-        r = work_retry(world, &retry, promote_once, &requested, reterr);
+        r = work_retry(w, &retry, promote_once, &requested, reterr);
         if (r < 0)
                 return r;
 
@@ -202,9 +201,8 @@ static int prove_write(Work *w, void *userdata, Error **reterr) {
         return cluster_prove_write(w, new, reterr);
 }
 
-static int promote_prove(void *world, Error **reterr) {
+static int promote_prove(Work *w, Error **reterr) {
         const Retry retry = { .timeout = ETCD_TIMEOUT, .is_transient = etcd_error_is_transient };
-        Work *w = world;
         int r;
 
         r = work_wait_out(w, prove_vote, /* userdata= */ NULL, reterr);
@@ -218,9 +216,7 @@ static int promote_prove(void *world, Error **reterr) {
         return work_retry(w, &retry, prove_write, /* userdata= */ NULL, reterr);
 }
 
-static void promote_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void promote_foresee(Work *w, StepForecast *f) {
         if (w->request->nodes[1]) /* the nodes of such a job wait for etcd in turns */
                 f->seconds = 3;
         f->why = "promoting the last node is the point of no return: later steps are retried, not rolled back";

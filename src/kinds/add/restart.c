@@ -12,9 +12,7 @@ static bool is_requested(const Work *w) {
         return streq(w->request->options.restart ?: w->config->restart, "always");
 }
 
-static int restart_check(void *world, Error **reterr) {
-        const Work *w = world;
-
+static int restart_check(Work *w, Error **reterr) {
         if (is_requested(w))
                 return 1;
 
@@ -22,13 +20,11 @@ static int restart_check(void *world, Error **reterr) {
         return 0;
 }
 
-static int restart_apply(void *world, Error **reterr) {
-        return cluster_rolling_restart(world, step_restart.name, /* wanted= */ NULL, reterr);
+static int restart_apply(Work *w, Error **reterr) {
+        return cluster_rolling_restart(w, step_restart.name, /* wanted= */ NULL, reterr);
 }
 
-static void restart_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void restart_foresee(Work *w, StepForecast *f) {
         f->skipped = !is_requested(w);
         f->restarts = is_requested(w) ? CHANGES_MEMBERS | CHANGES_NEW : 0;
         f->why = is_requested(w) ? "restart=always: one at a time; the leader comes last, after it has "

@@ -47,16 +47,16 @@ static int explain_by_members(Work *w, const Host *node, int error, Error **rete
         return error;
 }
 
-static int start_apply(void *world, Error **reterr) {
-        Host *node = work_node(world);
+static int start_apply(Work *w, Error **reterr) {
+        Host *node = work_node(w);
         int r;
 
-        r = start_node(world, node, reterr);
+        r = start_node(w, node, reterr);
         if (r != -EREMOTEIO && r != -ETIME)
                 return r;
 
-        work_stop_waiting(world); /* The job has failed, and an explanation is not worth more downtime. */
-        return explain_by_members(world, node, r, reterr);
+        work_stop_waiting(w); /* The job has failed, and an explanation is not worth more downtime. */
+        return explain_by_members(w, node, r, reterr);
 }
 
 int start_check_unit(Work *w, Host *new, Error **reterr) {
@@ -100,14 +100,13 @@ static bool may_still_start(int error) {
         return error != -EUCLEAN;
 }
 
-static int start_prove(void *world, Error **reterr) {
-        Work *w = world;
+static int start_prove(Work *w, Error **reterr) {
         const Retry retry = { .timeout = w->config->step_timeout_usec / 4, .is_transient = may_still_start };
 
         return work_retry(w, &retry, check_started, work_node(w), reterr);
 }
 
-static void start_foresee(void *world, StepForecast *f) {
+static void start_foresee(Work *w, StepForecast *f) {
         f->seconds = 3;
         f->why = "etcd is started on the new node for the first time";
 }

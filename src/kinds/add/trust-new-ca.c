@@ -143,18 +143,18 @@ static bool package_shows_all(const Work *w, const PackageTls *package) {
 }
 
 /* By the facts of "generate": no member has changed since. */
-static int trust_new_ca_check(void *world, Error **reterr) {
+static int trust_new_ca_check(Work *w, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         _cleanup_(lacking_done) Lacking lacking = {};
         int r;
 
-        r = read_package(world, &package, reterr);
+        r = read_package(w, &package, reterr);
         if (r < 0)
                 return r;
-        if (!package_shows_all(world, &package))
+        if (!package_shows_all(w, &package))
                 return 1;
 
-        r = find_lacking(world, &package, &lacking, reterr);
+        r = find_lacking(w, &package, &lacking, reterr);
         if (r < 0)
                 return r;
 
@@ -266,9 +266,8 @@ static int prove_trust(Work *w, Error **reterr) {
         return 0;
 }
 
-static int trust_new_ca_apply(void *world, Error **reterr) {
+static int trust_new_ca_apply(Work *w, Error **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
-        Work *w = world;
         int r;
 
         r = unpack_if_needed(w, reterr);
@@ -298,7 +297,7 @@ static int trust_new_ca_apply(void *world, Error **reterr) {
         return restart_members(w, reterr);
 }
 
-static void trust_new_ca_foresee(void *world, StepForecast *f) {
+static void trust_new_ca_foresee(Work *w, StepForecast *f) {
         f->restarts = CHANGES_MEMBERS;
         f->perhaps = true;
         f->why = "only if config_generator.sh creates a new CA, because etcd reads its trusted CAs only when it starts";

@@ -110,10 +110,9 @@ static int prepare_host(Work *w, Host *h, void *shared, Error **reterr) {
 }
 
 /* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
-static int unpack_apply(void *world, Error **reterr) {
+static int unpack_apply(Work *w, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *settings = NULL;
-        Work *w = world;
         const Host *source = settings_source(w);
         int r;
 
@@ -153,7 +152,7 @@ int unpack_early(Work *w, Error **reterr) {
         return NOTE(w, add_notes, unpacked_early, true, reterr);
 }
 
-static void unpack_foresee(void *world, StepForecast *f) {
+static void unpack_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "the members keep their config.yaml, certificates and keys";
 }

@@ -161,9 +161,7 @@ int night_begin(Work *w, Error **reterr) {
         return accept_other_backup(w, n, reterr);
 }
 
-static int check_nightly(void *world, Error **reterr) {
-        const Work *w = world;
-
+static int check_nightly(Work *w, Error **reterr) {
         if (w->state && !w->needless)
                 return 1;
         skip_step(reterr, w->needless ?: "only for a nightly backup");
@@ -171,7 +169,7 @@ static int check_nightly(void *world, Error **reterr) {
 }
 
 /* A job that is interrupted after its backup was saved has failed, and has nothing to undo. */
-static int keep_backup(void *world, Error **reterr) {
+static int keep_backup(Work *w, Error **reterr) {
         return 0;
 }
 
@@ -250,8 +248,7 @@ static int replace_damaged(Work *w, Night *n, Holder *h) {
 }
 
 /* One host reads at a time, so that the disks of a quorum are never busy together. */
-static int night_check_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int night_check_apply(Work *w, Error **reterr) {
         Night *n = w->state;
         int r;
 
@@ -328,8 +325,7 @@ static int summarize_night(Work *w, const Night *n, Error **reterr) {
                             d->fell_from ?: "", damage);
 }
 
-static int night_prune_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int night_prune_apply(Work *w, Error **reterr) {
         Night *n = w->state;
 
         FOREACH_HOLDER (h, &n->holders) {
@@ -417,8 +413,7 @@ static int prove_made(Work *w, Error **reterr) {
         return proof_run(w, b, w->job, &facts, /* mending= */ NULL, reterr);
 }
 
-static int night_prove_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int night_prove_apply(Work *w, Error **reterr) {
         Night *n = w->state;
         int r;
 
@@ -473,8 +468,7 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, Error **reterr) {
 
 /* One host after the other gets its copy, so that the disks of a quorum are never busy together. A host that cannot
  * take one is passed over. */
-static int night_copy_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int night_copy_apply(Work *w, Error **reterr) {
         Night *n = w->state;
 
         for (size_t i = 1; i < n->holders.n_items && strv_length(n->copies) < w->config->backup_copies; i++) {

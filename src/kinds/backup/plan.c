@@ -102,8 +102,7 @@ static const Examination examination = {
         .check_members = check_members_and_turn,
 };
 
-static int save_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int save_apply(Work *w, Error **reterr) {
         int r;
 
         backup_store_sweep(BACKUP_STORE(w->config)); /* before the free space is measured */

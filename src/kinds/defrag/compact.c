@@ -12,9 +12,7 @@
 
 #define NOT_REQUESTED "old revisions are discarded only with --compact"
 
-static int compact_check(void *world, Error **reterr) {
-        const Work *w = world;
-
+static int compact_check(Work *w, Error **reterr) {
         if (w->request->options.compact)
                 return 1;
 
@@ -42,8 +40,7 @@ static int newest_revision(Work *w, void *userdata, Error **reterr) {
 
 /* Every member compacts in the background, and only the one that was asked tells when it is done. So each is asked
  * for a revision of its own, the last one for the newest. */
-static int compact_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int compact_apply(Work *w, Error **reterr) {
         int64_t newest, revision;
         int r;
 
@@ -81,9 +78,7 @@ Error *compact_missing(Work *w) {
                          revision, advise("For details, run", "dhetcd show %s", w->job));
 }
 
-static void compact_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void compact_foresee(Work *w, StepForecast *f) {
         f->skipped = !w->request->options.compact;
         f->why = f->skipped ? NOT_REQUESTED
                             : "all keys keep their current values; a client that watches or reads from an older "

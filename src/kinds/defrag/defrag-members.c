@@ -34,14 +34,14 @@ static int check_host(Work *w, Host *h, Error **reterr) {
                                w->config->step_timeout_usec, reterr);
 }
 
-static int defrag_check_apply(void *world, Error **reterr) {
+static int defrag_check_apply(Work *w, Error **reterr) {
         int r;
 
-        r = on_hosts(world, is_chosen, check_host, reterr);
+        r = on_hosts(w, is_chosen, check_host, reterr);
         if (r < 0)
                 return r;
 
-        return trial_pass(world, &(Trial){ .wanted = is_chosen, .start_only = true }, reterr);
+        return trial_pass(w, &(Trial){ .wanted = is_chosen, .start_only = true }, reterr);
 }
 
 const Step step_defrag_check = {
@@ -87,9 +87,8 @@ static const char *format_size(uint64_t bytes, char ret[static SIZE_TEXT_MAX]) {
         return ret;
 }
 
-static int defrag_apply(void *world, Error **reterr) {
+static int defrag_apply(Work *w, Error **reterr) {
         char before[SIZE_TEXT_MAX], after[SIZE_TEXT_MAX];
-        Work *w = world;
         uint64_t largest;
         int r;
 
@@ -106,8 +105,7 @@ static int defrag_apply(void *world, Error **reterr) {
                             format_size(largest, after));
 }
 
-static void defrag_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
+static void defrag_foresee(Work *w, StepForecast *f) {
         unsigned copying = 1 + (unsigned) (w->db_size / BYTES_PER_SEC);
 
         f->restarts = CHANGES_MEMBERS;

@@ -63,9 +63,8 @@ static int clear_alarms(Work *w, const View *v, Error **reterr) {
         return cluster_prove_write(w, leader, reterr); /* a member that is still full raises the alarm again */
 }
 
-static int disarm_apply(void *world, Error **reterr) {
+static int disarm_apply(Work *w, Error **reterr) {
         _cleanup_(view_done) View v = {};
-        Work *w = world;
         _cleanup_free_ Error *cause = NULL;
         int r;
 
@@ -104,7 +103,7 @@ Error *disarm_missing(Work *w) {
         return cause ? error_new("the alarm NOSPACE stays, and etcd refuses writes: %s", cause) : NULL;
 }
 
-static void disarm_foresee(void *world, StepForecast *f) {
+static void disarm_foresee(Work *w, StepForecast *f) {
         f->why = "the alarm is cleared only if every database is below its quota";
 }
 

@@ -128,8 +128,7 @@ static int examine_installer(Work *w, Error **reterr) {
         return install_examine(w, reterr);
 }
 
-static int grow_examine_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int grow_examine_apply(Work *w, Error **reterr) {
         int r;
 
         r = examine_installer(w, reterr);

@@ -349,8 +349,8 @@ static int prune_host(Work *w, Host *h, Error **reterr) {
         return former_backups_remove(h, NOTES(w, prune_notes).backups, reterr);
 }
 
-static int prune_apply(void *world, Error **reterr) {
-        return on_hosts(world, NULL, prune_host, reterr);
+static int prune_apply(Work *w, Error **reterr) {
+        return on_hosts(w, NULL, prune_host, reterr);
 }
 
 /* clang-format off */

@@ -143,20 +143,20 @@ static int examine_all(Work *w, Error **reterr) {
         return install_examine_nodes(w, reterr);
 }
 
-static int preflight_apply(void *world, Error **reterr) {
+static int preflight_apply(Work *w, Error **reterr) {
         int r;
 
-        r = examine_all(world, reterr);
+        r = examine_all(w, reterr);
         if (r >= 0)
-                client_servers_check_before(world);
+                client_servers_check_before(w);
 
-        return end_trial(world, TRIAL_PREFLIGHT, r, reterr);
+        return end_trial(w, TRIAL_PREFLIGHT, r, reterr);
 }
 
 /* ---- the vendor's scripts ---- */
 
-static int generate_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
+static int generate_apply(Work *w, Error **reterr) {
+        return end_trial(w, TRIAL_GENERATE, step_generate.apply(w, reterr), reterr);
 }
 
 static int try_packager(Work *w, Error **reterr) {
@@ -169,20 +169,20 @@ static int try_packager(Work *w, Error **reterr) {
         return unready_try_packager(w, reterr);
 }
 
-static int unpack_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_UNPACK, try_packager(world, reterr), reterr);
+static int unpack_apply(Work *w, Error **reterr) {
+        return end_trial(w, TRIAL_UNPACK, try_packager(w, reterr), reterr);
 }
 
-static int check_a_node_is_ready(void *world, Error **reterr) {
-        if (!a_node_is_tried(world)) {
+static int check_a_node_is_ready(Work *w, Error **reterr) {
+        if (!a_node_is_tried(w)) {
                 skip_step(reterr, "no new node is ready");
                 return 0;
         }
         return 1;
 }
 
-static int start_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_START, scratch_start(world, reterr), reterr);
+static int start_apply(Work *w, Error **reterr) {
+        return end_trial(w, TRIAL_START, scratch_start(w, reterr), reterr);
 }
 
 /* ---- the gate ---- */
@@ -304,23 +304,23 @@ static int try_gate(Work *w, bool *ret_restarts, Error **reterr) {
                           reterr);
 }
 
-static int gate_apply(void *world, Error **reterr) {
+static int gate_apply(Work *w, Error **reterr) {
         bool restarts = false;
         int r;
 
-        r = end_trial(world, TRIAL_GATE, try_gate(world, &restarts, reterr), reterr);
+        r = end_trial(w, TRIAL_GATE, try_gate(w, &restarts, reterr), reterr);
         if (r < 0)
                 return r;
 
-        relay_scripts(world); /* after the rollback, the scripts' output would read as if etcd still ran */
-        return estimate_report(world, restarts, reterr);
+        relay_scripts(w); /* after the rollback, the scripts' output would read as if etcd still ran */
+        return estimate_report(w, restarts, reterr);
 }
 
 /* ---- the plan ---- */
 
-static int roll_back_apply(void *world, Error **reterr) {
-        work_no_cancel(world);
-        return undo_hosts(world, reterr);
+static int roll_back_apply(Work *w, Error **reterr) {
+        work_no_cancel(w);
+        return undo_hosts(w, reterr);
 }
 
 static const Step step_rehearse_preflight = {
@@ -349,12 +349,12 @@ static const Step step_rehearse_unpack = {
 };
 
 /* The configuration has a step of its own, since the script that starts etcd works on the host and not on copies. */
-static int configure_apply(void *world, Error **reterr) {
+static int configure_apply(Work *w, Error **reterr) {
         int r;
 
-        r = scratch_configure(world, scratch_port(world), reterr);
+        r = scratch_configure(w, scratch_port(w), reterr);
         if (r < 0)
-                return problems_end_trial(world, TRIAL_UNPACK, r, reterr);
+                return problems_end_trial(w, TRIAL_UNPACK, r, reterr);
 
         return 0;
 }

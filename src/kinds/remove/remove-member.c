@@ -22,8 +22,7 @@ static int forget_member(Work *w, Error **reterr) {
         return work_save_plan(w, reterr);
 }
 
-static int remove_member_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int remove_member_apply(Work *w, Error **reterr) {
         int r;
 
         r = remove_check_quorum(w, reterr);
@@ -40,8 +39,7 @@ static int remove_member_apply(void *world, Error **reterr) {
         return forget_member(w, reterr);
 }
 
-static int remove_member_happened(void *world, Error **reterr) {
-        Work *w = world;
+static int remove_member_happened(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 
@@ -56,9 +54,7 @@ static int remove_member_happened(void *world, Error **reterr) {
 }
 
 /* With a new node in its place, what was dead has left before that one came. */
-static int remove_member_check(void *world, Error **reterr) {
-        Work *w = world;
-
+static int remove_member_check(Work *w, Error **reterr) {
         if (!w->request->kind->adds || host_is_member(work_old_member(w)))
                 return 1;
 
@@ -66,9 +62,7 @@ static int remove_member_check(void *world, Error **reterr) {
         return 0;
 }
 
-static void remove_member_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void remove_member_foresee(Work *w, StepForecast *f) {
         f->skipped = w->request->kind->adds && !host_is_member(work_old_member(w));
         f->why = f->skipped ? "the dead member is removed before the new node is added" : NULL;
 }
@@ -124,8 +118,7 @@ static int retire_dead_member(Work *w, Host *h) {
         return 0;
 }
 
-static int remove_stop_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int remove_stop_apply(Work *w, Error **reterr) {
         Host *target = work_old_member(w);
 
         if (host_is_lost(target) && NOTES(w, engine_notes).dead_host_answers)
@@ -135,9 +128,7 @@ static int remove_stop_apply(void *world, Error **reterr) {
                                     : on_hosts(w, is_target, member_retire, reterr);
 }
 
-static int remove_stop_check(void *world, Error **reterr) {
-        Work *w = world;
-
+static int remove_stop_check(Work *w, Error **reterr) {
         if (work_replaces_in_place(w)) {
                 skip_step(reterr, "the new node is on the same host");
                 return 0;
@@ -149,8 +140,8 @@ static int remove_stop_check(void *world, Error **reterr) {
         return 0;
 }
 
-static void remove_stop_foresee(void *world, StepForecast *f) {
-        f->skipped = remove_stop_check(world, NULL) == 0;
+static void remove_stop_foresee(Work *w, StepForecast *f) {
+        f->skipped = remove_stop_check(w, NULL) == 0;
 }
 
 const Step step_remove_stop = {

@@ -76,8 +76,8 @@ int partial_choose_members(Work *w, View *v, Error **reterr) {
         return NOTE(w, renew_notes, no_quorum, true, reterr);
 }
 
-int partial_needs_quorum(void *world, Error **reterr) {
-        if (NOTES(world, renew_notes).no_quorum) {
+int partial_needs_quorum(Work *w, Error **reterr) {
+        if (NOTES(w, renew_notes).no_quorum) {
                 skip_step(reterr, "too few members are left for a quorum");
                 return 0;
         }

@@ -13,21 +13,21 @@ static bool etcd_is_silent(const Work *w) {
         return w->roster.hosts[0].member_id == 0;
 }
 
-static int backup_check(void *world, Error **reterr) {
-        if (!etcd_is_silent(world))
+static int backup_check(Work *w, Error **reterr) {
+        if (!etcd_is_silent(w))
                 return 1;
 
         skip_step(reterr, NO_BACKUP);
         return 0;
 }
 
-static int backup_apply(void *world, Error **reterr) {
-        return step_backup.apply(world, reterr);
+static int backup_apply(Work *w, Error **reterr) {
+        return step_backup.apply(w, reterr);
 }
 
-static void backup_foresee(void *world, StepForecast *f) {
-        step_backup.foresee(world, f);
-        if (etcd_is_silent(world))
+static void backup_foresee(Work *w, StepForecast *f) {
+        step_backup.foresee(w, f);
+        if (etcd_is_silent(w))
                 *f = (StepForecast){ .skipped = true, .why = NO_BACKUP };
 }
 

@@ -8,13 +8,13 @@
 
 #define OF_FIRST_PHASE "the package of the first phase is used"
 
-static int generate_check(void *world, Error **reterr) {
+static int generate_check(Work *w, Error **reterr) {
         int r;
 
-        if (!NOTES(world, renew_notes).resumed)
+        if (!NOTES(w, renew_notes).resumed)
                 return 1;
 
-        r = first_phase_take(world, reterr);
+        r = first_phase_take(w, reterr);
         if (r < 0)
                 return r;
 
@@ -22,14 +22,12 @@ static int generate_check(void *world, Error **reterr) {
         return 0;
 }
 
-static int generate_apply(void *world, Error **reterr) {
-        return step_generate.apply(world, reterr);
+static int generate_apply(Work *w, Error **reterr) {
+        return step_generate.apply(w, reterr);
 }
 
-static void generate_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
-        step_generate.foresee(world, f);
+static void generate_foresee(Work *w, StepForecast *f) {
+        step_generate.foresee(w, f);
         if (w->request->options.resumes)
                 *f = (StepForecast){ .skipped = true, .why = OF_FIRST_PHASE };
 }

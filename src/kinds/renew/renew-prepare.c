@@ -224,10 +224,9 @@ static int try_trust(Work *w, Host *h, Error **reterr) {
         return renewal_trust_host(w, h, /* check= */ true, reterr);
 }
 
-static int prepare_apply(void *world, Error **reterr) {
+static int prepare_apply(Work *w, Error **reterr) {
         _cleanup_json_ json_t *future = json_object();
         _cleanup_strv_ char **losses = NULL;
-        Work *w = world;
         int r;
 
         r = prepare_hosts(w, future, &losses, reterr);
@@ -260,7 +259,7 @@ static int prepare_apply(void *world, Error **reterr) {
         return on_hosts(w, NULL, try_trust, reterr);
 }
 
-static void prepare_foresee(void *world, StepForecast *f) {
+static void prepare_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "the job is refused if a new certificate has another issuer, or is missing a name of the old one";
 }

@@ -12,8 +12,7 @@
 #include "engine/steps/gate.h"
 #include "renew.h"
 
-static int swap_check(void *world, Error **reterr) {
-        const Work *w = world;
+static int swap_check(Work *w, Error **reterr) {
         const char *pause = NOTES(w, renew_notes).pauses;
 
         if (!pause)
@@ -115,9 +114,7 @@ static int swap_and_check(Work *w, Host *h, Error **reterr) {
         return 0;
 }
 
-static int members_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int members_apply(Work *w, Error **reterr) {
         if (renewal_is_expired(w))
                 return on_hosts(w, is_member, swap_member, reterr);
 
@@ -130,20 +127,18 @@ static int members_apply(void *world, Error **reterr) {
         return 0;
 }
 
-static void swap_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void swap_foresee(Work *w, StepForecast *f) {
         f->skipped = w->request->options.pauses && !w->request->options.resumes;
         if (f->skipped)
                 f->why = "only the first phase was requested";
 }
 
-static void members_foresee(void *world, StepForecast *f) {
-        f->seconds = 2 * (unsigned) work_members(world);
-        if (!renewal_is_expired(world))
+static void members_foresee(Work *w, StepForecast *f) {
+        f->seconds = 2 * (unsigned) work_members(w);
+        if (!renewal_is_expired(w))
                 f->why = "the members switch one at a time, without a restart. After each one, all clients and peers "
                          "are tested. A process that is missing a new CA cannot reconnect until it is restarted";
-        swap_foresee(world, f);
+        swap_foresee(w, f);
 }
 
 const Step step_renew_members = {
@@ -156,8 +151,8 @@ const Step step_renew_members = {
         .apply = members_apply,
 };
 
-static int clients_apply(void *world, Error **reterr) {
-        return on_hosts(world, NULL, swap_clients, reterr);
+static int clients_apply(Work *w, Error **reterr) {
+        return on_hosts(w, NULL, swap_clients, reterr);
 }
 
 const Step step_renew_clients = {
@@ -172,19 +167,17 @@ const Step step_renew_clients = {
 
 /* With expired certificates the trial has to do. The restart ends the connections that hold the quorum
  * and so cannot be undone. */
-static int gate_apply(void *world, Error **reterr) {
-        return renewal_is_expired(world) ? 0 : gate_pass(world, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
+static int gate_apply(Work *w, Error **reterr) {
+        return renewal_is_expired(w) ? 0 : gate_pass(w, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
 }
 
 /* Only a host that has taken the job over lacks the log, and learns the decision from the hosts. */
-static int gate_happened(void *world, Error **reterr) {
-        const Work *w = world;
-
+static int gate_happened(Work *w, Error **reterr) {
         return w->roster.decided;
 }
 
-static void gate_foresee(void *world, StepForecast *f) {
-        f->why = renewal_is_expired(world)
+static void gate_foresee(Work *w, StepForecast *f) {
+        f->why = renewal_is_expired(w)
                          ? "with expired certificates this is possible only after the restart; the point of no return"
                          : "the point of no return: later steps are retried, not rolled back";
 }

@@ -127,8 +127,7 @@ static int note_ca_time(Work *w, Error **reterr) {
 }
 
 /* The hosts' facts are still those from before this step, and so tell which members have to be restarted. */
-static int trust_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int trust_apply(Work *w, Error **reterr) {
         int r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -173,8 +172,7 @@ static int decide_pause(Work *w, Error **reterr) {
         return NOTE(w, renew_notes, pauses, why, reterr);
 }
 
-static int trust_prove(void *world, Error **reterr) {
-        Work *w = world;
+static int trust_prove(Work *w, Error **reterr) {
         int r;
 
         r = on_hosts(w, is_member, describe_host, reterr);
@@ -187,9 +185,7 @@ static int trust_prove(void *world, Error **reterr) {
         return decide_pause(w, reterr);
 }
 
-static void trust_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void trust_foresee(Work *w, StepForecast *f) {
         if (renewal_is_expired(w))
                 return;
         if (w->request->options.resumes) {

@@ -46,11 +46,11 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                          advise("Then run", "dhetcd doctor"));
 }
 
-static int renew_try_apply(void *world, Error **reterr) {
-        return trial_pass(world, &(Trial){ .has_own_data = needs_own_data, .advice = advise_on_fault }, reterr);
+static int renew_try_apply(Work *w, Error **reterr) {
+        return trial_pass(w, &(Trial){ .has_own_data = needs_own_data, .advice = advise_on_fault }, reterr);
 }
 
-static void renew_try_foresee(void *world, StepForecast *f) {
+static void renew_try_foresee(Work *w, StepForecast *f) {
         f->seconds = 2;
         f->why = "each host tests its etcd and its clients in a private network";
 }

@@ -44,7 +44,7 @@ uint64_t member_expires(const Host *h); /* the same for both ports of a host */
 /* Refuses the job for such a member or, with --partial, arranges the roster without it. */
 int partial_choose_members(Work *w, View *v, Error **reterr) _must_check_;
 /* Step.check of the steps that need a quorum. */
-int partial_needs_quorum(void *world, Error **reterr) _must_check_;
+int partial_needs_quorum(Work *w, Error **reterr) _must_check_;
 
 /* ---- renew-try.c ---- */
 

@@ -23,8 +23,8 @@ int repair_gather_clients(Work *w, View *v, Error **reterr) {
         return view_gather_sides(w, v, reterr);
 }
 
-static int repair_clients_check(void *world, Error **ret_why) {
-        if (!repair_find(world, "client-left-over", NULL)) {
+static int repair_clients_check(Work *w, Error **ret_why) {
+        if (!repair_find(w, "client-left-over", NULL)) {
                 skip_step(ret_why, "no client directory lists a removed member");
                 return 0;
         }
@@ -61,9 +61,7 @@ static int repair_host(Work *w, Host *h, Error **reterr) {
                               &(ConfigureRequest){ .membership = &membership }, CALL_TIMEOUT, reterr);
 }
 
-static int repair_clients_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int repair_clients_apply(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 int r;
 

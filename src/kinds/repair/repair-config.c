@@ -6,9 +6,7 @@
 #include "engine/hosts.h"
 #include "repair.h"
 
-static int repair_config_check(void *world, Error **ret_why) {
-        Work *w = world;
-
+static int repair_config_check(Work *w, Error **ret_why) {
         if (repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL))
                 return 1;
 
@@ -16,9 +14,7 @@ static int repair_config_check(void *world, Error **ret_why) {
         return 0;
 }
 
-static int repair_config_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int repair_config_apply(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const FindingFix *list = repair_find(w, "config-list", h->address);
                 const FindingFix *state = repair_find(w, "config-state", h->address);

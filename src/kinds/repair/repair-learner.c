@@ -21,8 +21,7 @@ static int remove_from(Work *w, const Host *voter, void *userdata, Error **reter
         return etcd_member_remove(w->etcd, voter->client_url, *id, ETCD_TIMEOUT, reterr);
 }
 
-static int repair_learner_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int repair_learner_apply(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         uint64_t id = learner_of(w);
         const EtcdMember *m;
@@ -43,8 +42,7 @@ static int repair_learner_apply(void *world, Error **reterr) {
         return r == -ENOENT ? 0 : r;
 }
 
-static int repair_learner_happened(void *world, Error **reterr) {
-        Work *w = world;
+static int repair_learner_happened(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         uint64_t id = learner_of(w);
         int r;

@@ -3,17 +3,15 @@
 #include "engine/hosts.h"
 #include "repair.h"
 
-static int repair_mounts_check(void *world, Error **ret_why) {
-        if (repair_find(world, "data-mount", NULL))
+static int repair_mounts_check(Work *w, Error **ret_why) {
+        if (repair_find(w, "data-mount", NULL))
                 return 1;
 
         skip_step(ret_why, "no member would start without its disk");
         return 0;
 }
 
-static int repair_mounts_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int repair_mounts_apply(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 int r;
 

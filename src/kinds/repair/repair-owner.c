@@ -3,8 +3,8 @@
 #include "engine/hosts.h"
 #include "repair.h"
 
-static int repair_owner_check(void *world, Error **ret_why) {
-        if (repair_find(world, "data-owner", NULL))
+static int repair_owner_check(Work *w, Error **ret_why) {
+        if (repair_find(w, "data-owner", NULL))
                 return 1;
 
         skip_step(ret_why, "every data directory is owned by etcd");
@@ -12,8 +12,7 @@ static int repair_owner_check(void *world, Error **ret_why) {
 }
 
 /* Learners, too, and whoever else is no member in the plan. */
-static int repair_owner_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int repair_owner_apply(Work *w, Error **reterr) {
         int r = 0;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {

@@ -24,16 +24,16 @@ static bool needs_own_data(const Work *w, const Host *h) {
                !facts->config.wal_dir && !facts->data_directory.link;
 }
 
-static int repair_try_check(void *world, Error **ret_why) {
-        if (is_changed(world, NULL))
+static int repair_try_check(Work *w, Error **ret_why) {
+        if (is_changed(w, NULL))
                 return 1;
 
         skip_step(ret_why, "no config.yaml and no data directory was changed");
         return 0;
 }
 
-static int repair_try_apply(void *world, Error **reterr) {
-        return trial_pass(world, &(Trial){ .wanted = is_tried, .start_only = true, .has_own_data = needs_own_data },
+static int repair_try_apply(Work *w, Error **reterr) {
+        return trial_pass(w, &(Trial){ .wanted = is_tried, .start_only = true, .has_own_data = needs_own_data },
                           reterr);
 }
 

@@ -50,10 +50,9 @@ static int check_seen(const Work *w, const View *v, Error **reterr) {
         return 0;
 }
 
-static int repair_verify_apply(void *world, Error **reterr) {
+static int repair_verify_apply(Work *w, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         _cleanup_(view_done) View v = {};
-        Work *w = world;
         int r;
 
         r = view_gather_installation(w, &v, reterr);

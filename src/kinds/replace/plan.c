@@ -23,9 +23,8 @@ static bool old_member_is_dead(const Work *w) {
 }
 
 /* It may only have been off for a while: up to here nothing has left the cluster. */
-static int remove_dead_check(void *world, Error **reterr) {
+static int remove_dead_check(Work *w, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
-        Work *w = world;
         const Host *old = work_old_member(w);
         bool runs, has_peer_test_only;
         int r;
@@ -54,8 +53,8 @@ static int remove_dead_check(void *world, Error **reterr) {
         return 1;
 }
 
-static void remove_dead_foresee(void *world, StepForecast *f) {
-        f->skipped = !old_member_is_dead(world);
+static void remove_dead_foresee(Work *w, StepForecast *f) {
+        f->skipped = !old_member_is_dead(w);
         f->why = f->skipped ? "the old member is alive, and is removed once the new node votes" : NULL;
 }
 
@@ -69,8 +68,7 @@ static int try_removing_dead(Work *w, void *old, Error **reterr) {
         return cluster_remove_member(w, old, /* insist= */ true, reterr);
 }
 
-static int remove_dead_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int remove_dead_apply(Work *w, Error **reterr) {
         Host *old = work_old_member(w);
         int r;
 
@@ -110,21 +108,21 @@ static bool saves_quorum(const Work *w) {
         return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
 }
 
-static int remove_dead_early_check(void *world, Error **reterr) {
+static int remove_dead_early_check(Work *w, Error **reterr) {
         int r;
 
-        if (!saves_quorum(world)) {
+        if (!saves_quorum(w)) {
                 skip_step(reterr, NO_QUORUM_SAVED);
                 return 0;
         }
-        r = step_trust_new_ca.check(world, reterr);
+        r = step_trust_new_ca.check(w, reterr);
         if (r <= 0)
                 return r;
-        return remove_dead_check(world, reterr);
+        return remove_dead_check(w, reterr);
 }
 
-static void remove_dead_early_foresee(void *world, StepForecast *f) {
-        f->removes_dead = saves_quorum(world);
+static void remove_dead_early_foresee(Work *w, StepForecast *f) {
+        f->removes_dead = saves_quorum(w);
         f->skipped = !f->removes_dead;
         f->why = f->skipped ? NO_QUORUM_SAVED
                             : "only with a new CA: while the dead member counts, each restart would cost the quorum";

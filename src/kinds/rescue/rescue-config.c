@@ -13,8 +13,7 @@ static bool forces(const Work *w) {
         return !w->request->options.backup;
 }
 
-static int rescue_config_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_config_apply(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
@@ -43,8 +42,7 @@ static int rescue_config_apply(void *world, Error **reterr) {
         return work_open_etcd(w, reterr);
 }
 
-static int rescue_config_prove(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_config_prove(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
         _cleanup_(host_facts_done) HostFacts facts = {};

@@ -22,9 +22,7 @@ static int use_copy(Work *w, Host *own, Error **reterr) {
         return host_fill_data_directory(own->client, w->job, step_rescue_data.name, FILL_TIMEOUT, reterr);
 }
 
-static int rescue_data_apply(void *world, Error **reterr) {
-        Work *w = world;
-
+static int rescue_data_apply(Work *w, Error **reterr) {
         if (restore_backup(w))
                 return restore_act(w, work_this_host(w), step_rescue_data.name, "swap", reterr);
         return use_copy(w, work_this_host(w), reterr);

@@ -117,9 +117,8 @@ static int write_snapshot(Work *w, Error **reterr) {
         return rescue_wait_alone(w, timeout, reterr);
 }
 
-static int rescue_raft_check(void *world, Error **reterr) {
+static int rescue_raft_check(Work *w, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
-        Work *w = world;
         Host *own = work_this_host(w);
         int r;
 
@@ -151,9 +150,8 @@ static int rescue_raft_check(void *world, Error **reterr) {
         return 1;
 }
 
-static int rescue_raft_apply(void *world, Error **reterr) {
+static int rescue_raft_apply(Work *w, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
-        Work *w = world;
         int r;
 
         /* This completes a start that a crash has interrupted, and changes nothing otherwise. */

@@ -96,8 +96,7 @@ static int is_still_lost(Work *w) {
         return view_quorum_is_lost(&v);
 }
 
-static int rescue_start_check(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_start_check(Work *w, Error **reterr) {
         int r;
 
         work_progress(w, "checking again that the other members have no quorum");
@@ -109,8 +108,7 @@ static int rescue_start_check(void *world, Error **reterr) {
 }
 
 /* The last chance to cancel: once requested, the start happens even if nobody waits for it. */
-static int rescue_start_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_start_apply(Work *w, Error **reterr) {
         int r;
 
         r = work_sleep(w, 0);
@@ -135,8 +133,7 @@ static int assume_started(Work *w, Error **reterr) {
 }
 
 /* Returns 1 if etcd was ready or may have been, 0 if it never was, and an error if that is not known yet. */
-static int rescue_start_happened(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_start_happened(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_(host_facts_done) HostFacts facts = {};
         const char *boot, *state;

@@ -6,8 +6,7 @@
 #include "engine/notes.h"
 #include "rescue.h"
 
-static int rescue_stop_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int rescue_stop_apply(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_(host_facts_done) HostFacts facts = {};
         bool enabled;
@@ -28,7 +27,7 @@ static int rescue_stop_apply(void *world, Error **reterr) {
         return host_unit_verb(own->client, w->job, step_rescue_stop.name, "stop", w->config->step_timeout_usec, reterr);
 }
 
-static void rescue_stop_foresee(void *world, StepForecast *f) {
+static void rescue_stop_foresee(Work *w, StepForecast *f) {
         f->stops = CHANGES_THIS_HOST;
 }
 

@@ -71,9 +71,8 @@ static int stage_backup(Work *w, Error **reterr) {
         return restore_stage_host(w, own, step_rescue_data.name, cluster, /* keep_used= */ true, reterr);
 }
 
-static int rescue_try_apply(void *world, Error **reterr) {
+static int rescue_try_apply(Work *w, Error **reterr) {
         Trial trial = { .has_own_data = is_survivor, .needs_keys = true, .writes = true };
-        Work *w = world;
         int r;
 
         if (restore_backup(w)) {

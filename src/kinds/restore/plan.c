@@ -2,9 +2,7 @@
 
 #include "restore.h"
 
-static void restore_probe_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void restore_probe_foresee(Work *w, StepForecast *f) {
         f->seconds = 3 + (unsigned) (restore_backup(w)->bytes >> 26);
         f->why = "nothing is changed before the backup is verified";
 }

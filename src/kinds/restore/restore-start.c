@@ -69,26 +69,24 @@ static int record_decision(Work *w, Error **reterr) {
 }
 
 /* The last chance to cancel. */
-static int restore_decide_check(void *world, Error **reterr) {
+static int restore_decide_check(Work *w, Error **reterr) {
         int r;
 
-        r = work_sleep(world, 0);
+        r = work_sleep(w, 0);
         if (r < 0)
                 return r;
 
         return 1;
 }
 
-static int restore_decide_apply(void *world, Error **reterr) {
-        work_no_cancel(world);
-        return record_decision(world, reterr);
+static int restore_decide_apply(Work *w, Error **reterr) {
+        work_no_cancel(w);
+        return record_decision(w, reterr);
 }
 
 /* A call that records the decision may still be on its way, so the job's own host never goes back once it has meant to
  * decide. A takeover has fenced such calls off, and has read every host's record. */
-static int restore_decide_happened(void *world, Error **reterr) {
-        const Work *w = world;
-
+static int restore_decide_happened(Work *w, Error **reterr) {
         return !w->taken_over_from || w->roster.decided;
 }
 
@@ -139,8 +137,7 @@ int restore_finish_host(Work *w, Host *h, Error **reterr) {
         return start_member(w, h, reterr);
 }
 
-static int restore_start_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int restore_start_apply(Work *w, Error **reterr) {
         int r;
 
         r = record_decision(w, reterr);

@@ -27,13 +27,11 @@ static int stage_member(Work *w, Host *h, Error **reterr) {
         return restore_stage_host(w, h, w->step->name, cluster, /* keep_used= */ false, reterr);
 }
 
-static int restore_stage_apply(void *world, Error **reterr) {
-        return on_hosts(world, is_member, stage_member, reterr);
+static int restore_stage_apply(Work *w, Error **reterr) {
+        return on_hosts(w, is_member, stage_member, reterr);
 }
 
-static void restore_stage_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
+static void restore_stage_foresee(Work *w, StepForecast *f) {
         f->seconds = 2 + (unsigned) (restore_backup(w)->bytes / BYTES_PER_SEC);
         f->why = "the cluster keeps running";
 }
@@ -49,8 +47,8 @@ const Step step_restore_stage = {
 
 /* ---- the present data ---- */
 
-static int restore_save_check(void *world, Error **reterr) {
-        if (has_quorum(world))
+static int restore_save_check(Work *w, Error **reterr) {
+        if (has_quorum(w))
                 return 1;
 
         skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
@@ -58,23 +56,23 @@ static int restore_save_check(void *world, Error **reterr) {
 }
 
 /* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
-static int restore_save_apply(void *world, Error **reterr) {
+static int restore_save_apply(Work *w, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = step_backup.apply(world, &why);
+        r = step_backup.apply(w, &why);
         if (r == -ECANCELED || r == -ENOSPC)
                 return fail_with(reterr, r, why);
         if (r < 0)
-                work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The current data is kept only in the members' data directories, not as a backup: %s",
                            CAUSE(why, r));
         return 0;
 }
 
-static void restore_save_foresee(void *world, StepForecast *f) {
-        step_backup.foresee(world, f);
-        f->skipped = !has_quorum(world);
+static void restore_save_foresee(Work *w, StepForecast *f) {
+        step_backup.foresee(w, f);
+        f->skipped = !has_quorum(w);
         f->why = "to undo the restore, restore this backup. Writes after this step remain only in the old data "
                  "directories";
 }
@@ -94,8 +92,8 @@ static int block_member(Work *w, Host *h, Error **reterr) {
         return restore_act(w, h, step_restore_block.name, "block", reterr);
 }
 
-static int restore_block_apply(void *world, Error **reterr) {
-        return on_hosts(world, is_member, block_member, reterr);
+static int restore_block_apply(Work *w, Error **reterr) {
+        return on_hosts(w, is_member, block_member, reterr);
 }
 
 const Step step_restore_block = {
@@ -154,8 +152,8 @@ static int configure_host(Work *w, Host *h, Error **reterr) {
         return host_configure(h->client, w->job, step_restore_config.name, &request, CALL_TIMEOUT, reterr);
 }
 
-static int restore_config_apply(void *world, Error **reterr) {
-        return on_hosts(world, NULL, configure_host, reterr);
+static int restore_config_apply(Work *w, Error **reterr) {
+        return on_hosts(w, NULL, configure_host, reterr);
 }
 
 const Step step_restore_config = {
@@ -182,8 +180,7 @@ static bool is_leader(const Work *w, const Host *h) {
 
 /* A leader that is stopped together with its followers tries for seconds to hand over to one of them. Alone it stops at
  * once. */
-static int restore_swap_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int restore_swap_apply(Work *w, Error **reterr) {
         Host *leader;
         int r;
 
@@ -201,8 +198,7 @@ static int restore_swap_apply(void *world, Error **reterr) {
         return on_hosts(w, is_leader, swap_member, reterr);
 }
 
-static void restore_swap_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
+static void restore_swap_foresee(Work *w, StepForecast *f) {
         unsigned followers = work_members(w) > 1 ? forecast_stop_seconds(w) : 0; /* They stop before the leader. */
 
         f->stops = CHANGES_MEMBERS;

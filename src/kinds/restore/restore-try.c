@@ -76,8 +76,7 @@ static int check_pair(const Work *w, const Host *h, const Host *peer, Error **re
                     advise_option(w->request, NULL, "force", "If the other members are enough"));
 }
 
-static int restore_try_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int restore_try_apply(Work *w, Error **reterr) {
         const Trial trial = restore_trial(w, "restore-stage");
         int r;
 
@@ -98,8 +97,8 @@ static int restore_try_apply(void *world, Error **reterr) {
         return 0;
 }
 
-static void restore_try_foresee(void *world, StepForecast *f) {
-        f->seconds = 2 + (unsigned) (restore_backup(world)->bytes >> 27);
+static void restore_try_foresee(Work *w, StepForecast *f) {
+        f->seconds = 2 + (unsigned) (restore_backup(w)->bytes >> 27);
         f->why = "the test runs on a copy, in a private network. If a member fails it, the job is refused";
 }
 

@@ -54,16 +54,16 @@ static bool has_fresh_host(const Work *w) {
         return false;
 }
 
-static int restore_unpack_check(void *world, Error **reterr) {
-        if (has_fresh_host(world))
+static int restore_unpack_check(Work *w, Error **reterr) {
+        if (has_fresh_host(w))
                 return 1;
 
         skip_step(reterr, ALL_CONFIGURED);
         return 0;
 }
 
-static int restore_unpack_apply(void *world, Error **reterr) {
-        return on_hosts(world, host_is_fresh, unpack_on_fresh_host, reterr);
+static int restore_unpack_apply(Work *w, Error **reterr) {
+        return on_hosts(w, host_is_fresh, unpack_on_fresh_host, reterr);
 }
 
 static int check_unpacked_host(Work *w, Host *h, Error **reterr) {
@@ -79,12 +79,12 @@ static int check_unpacked_host(Work *w, Host *h, Error **reterr) {
         return 0;
 }
 
-static int restore_unpack_prove(void *world, Error **reterr) {
-        return on_hosts(world, host_is_fresh, check_unpacked_host, reterr);
+static int restore_unpack_prove(Work *w, Error **reterr) {
+        return on_hosts(w, host_is_fresh, check_unpacked_host, reterr);
 }
 
-static void restore_unpack_foresee(void *world, StepForecast *f) {
-        f->skipped = !has_fresh_host(world);
+static void restore_unpack_foresee(Work *w, StepForecast *f) {
+        f->skipped = !has_fresh_host(w);
         f->why =
                 f->skipped ? ALL_CONFIGURED : "members that have a configuration keep it, including their certificates";
 }

@@ -58,10 +58,9 @@ static int summarize(Work *w, const Backup *b, Error **reterr) {
                             b->has_manifest ? "" : "; it has no configuration and no passwords", describe_unchecked(b));
 }
 
-static int prove_apply(void *world, Error **reterr) {
+static int prove_apply(Work *w, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_(backup_freep) Backup *b = NULL;
-        Work *w = world;
         const char *name = w->request->options.backup;
         _cleanup_(stored_backups_done) StoredBackups stored = {};
         int r;
