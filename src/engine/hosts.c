@@ -10,8 +10,9 @@
 #include "engine/steps/steps.h"
 #include "notes.h"
 
-void skip_step(Error **ret_why, const char *why) {
+int skip_step(Error **ret_why, const char *why) {
         (void) fail(ret_why, -EALREADY, "%s", why);
+        return 0;
 }
 
 int describe_address(Work *w, const char *address, HostFacts *ret) {

@@ -5,8 +5,8 @@
 
 #include "work.h"
 
-/* For check(): there is nothing to do, and why. */
-void skip_step(Error **ret_why, const char *why);
+/* For check(): sets the reason why there is nothing to do, and returns 0. */
+int skip_step(Error **ret_why, const char *why);
 
 /* Calls Describe on a host that need not be in the roster, and may not have dhetcd. Returns 1 if it has answered, 0 if
  * not, and -ECANCELED after a cancellation. */

@@ -232,10 +232,8 @@ static bool going_down(Work *w) {
 static int may_begin(Work *w, const Step *step, Error **reterr) {
         int r;
 
-        if (work_skips(w, step)) {
-                skip_step(reterr, w->needless);
-                return 0;
-        }
+        if (work_skips(w, step))
+                return skip_step(reterr, w->needless);
 
         /* The installer's steps consume the signal of a cancellation that they do not act on. */
         if (w->request->kind->runs_installer && work_is_canceled(w))

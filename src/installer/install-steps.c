@@ -365,8 +365,7 @@ static int prepare_check(Work *w, Error **reterr) {
         if (install_skips_first_run(w))
                 return 1;
 
-        skip_step(reterr, RUNS_NEXT);
-        return 0;
+        return skip_step(reterr, RUNS_NEXT);
 }
 
 static int prepare_apply(Work *w, Error **reterr) {
@@ -403,14 +402,10 @@ const Step step_prepare_installer = {
 static int install_check(Work *w, Error **reterr) {
         int r;
 
-        if (NOTES(w, install_notes).complete) {
-                skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
-                return 0;
-        }
-        if (install_skips_first_run(w)) {
-                skip_step(reterr, explain_single_run(w));
-                return 0;
-        }
+        if (NOTES(w, install_notes).complete)
+                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
+        if (install_skips_first_run(w))
+                return skip_step(reterr, explain_single_run(w));
 
         if (w->request->kind->adds)
                 r = install_examine_again(w, reterr);
@@ -498,10 +493,8 @@ static int install_again_check(Work *w, Error **reterr) {
         const char *obstacle;
         int r;
 
-        if (NOTES(w, install_notes).complete) {
-                skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
-                return 0;
-        }
+        if (NOTES(w, install_notes).complete)
+                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
 
         /* install_run_script() repeats this check just before the run, because the checks below take time. */
         obstacle = install_find_run_obstacle(w);

@@ -44,10 +44,8 @@ static int add_learner_check(Work *w, Error **reterr) {
         EtcdMember m;
         int r = work_wait_out(w, find_added_member, &m, reterr);
 
-        if (r > 0 && m.learner && m.id == learner_host(w)->member_id) {
-                skip_step(reterr, "the learner was added before the members were restarted");
-                return 0;
-        }
+        if (r > 0 && m.learner && m.id == learner_host(w)->member_id)
+                return skip_step(reterr, "the learner was added before the members were restarted");
         if (r == 0 && learner_host(w)->member_id != 0)
                 return fail(reterr, -ENOENT, "somebody else removed the learner %s during the job",
                             learner_host(w)->address);
@@ -146,10 +144,8 @@ const Step step_add_learner = {
 static int add_early_check(Work *w, Error **reterr) {
         int r;
 
-        if (work_members(w) < EARLY_VOTERS_MIN) {
-                skip_step(reterr, TOO_FEW_VOTERS);
-                return 0;
-        }
+        if (work_members(w) < EARLY_VOTERS_MIN)
+                return skip_step(reterr, TOO_FEW_VOTERS);
         r = step_trust_new_ca.check(w, reterr);
         return r <= 0 ? r : add_learner_check(w, reterr);
 }

@@ -16,8 +16,7 @@ static int restart_check(Work *w, Error **reterr) {
         if (is_requested(w))
                 return 1;
 
-        skip_step(reterr, "a running etcd does not read the changed files");
-        return 0;
+        return skip_step(reterr, "a running etcd does not read the changed files");
 }
 
 static int restart_apply(Work *w, Error **reterr) {

@@ -161,8 +161,7 @@ static int trust_new_ca_check(Work *w, Error **reterr) {
         if (lacks_any(&lacking) || lacking.unproven.n > 0)
                 return 1;
 
-        skip_step(reterr, "the members already trust the CA");
-        return 0;
+        return skip_step(reterr, "the members already trust the CA");
 }
 
 static int restart_members(Work *w, Error **reterr) {

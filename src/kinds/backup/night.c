@@ -164,8 +164,7 @@ int night_begin(Work *w, Error **reterr) {
 static int check_nightly(Work *w, Error **reterr) {
         if (w->state && !w->needless)
                 return 1;
-        skip_step(reterr, w->needless ?: "only for a nightly backup");
-        return 0;
+        return skip_step(reterr, w->needless ?: "only for a nightly backup");
 }
 
 /* A job that is interrupted after its backup was saved has failed, and has nothing to undo. */

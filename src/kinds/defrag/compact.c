@@ -16,8 +16,7 @@ static int compact_check(Work *w, Error **reterr) {
         if (w->request->options.compact)
                 return 1;
 
-        skip_step(reterr, NOT_REQUESTED);
-        return 0;
+        return skip_step(reterr, NOT_REQUESTED);
 }
 
 static int newest_revision(Work *w, void *userdata, Error **reterr) {

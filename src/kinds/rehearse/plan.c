@@ -174,10 +174,8 @@ static int unpack_apply(Work *w, Error **reterr) {
 }
 
 static int check_a_node_is_ready(Work *w, Error **reterr) {
-        if (!a_node_is_tried(w)) {
-                skip_step(reterr, "no new node is ready");
-                return 0;
-        }
+        if (!a_node_is_tried(w))
+                return skip_step(reterr, "no new node is ready");
         return 1;
 }
 

@@ -58,8 +58,7 @@ static int remove_member_check(Work *w, Error **reterr) {
         if (!w->request->kind->adds || host_is_member(work_old_member(w)))
                 return 1;
 
-        skip_step(reterr, "the member was already removed");
-        return 0;
+        return skip_step(reterr, "the member was already removed");
 }
 
 static void remove_member_foresee(Work *w, StepForecast *f) {
@@ -129,15 +128,12 @@ static int remove_stop_apply(Work *w, Error **reterr) {
 }
 
 static int remove_stop_check(Work *w, Error **reterr) {
-        if (work_replaces_in_place(w)) {
-                skip_step(reterr, "the new node is on the same host");
-                return 0;
-        }
+        if (work_replaces_in_place(w))
+                return skip_step(reterr, "the new node is on the same host");
         if (!w->request->kind->adds || !host_is_lost(work_old_member(w)) || NOTES(w, engine_notes).dead_host_answers)
                 return 1;
 
-        skip_step(reterr, "the member is dead");
-        return 0;
+        return skip_step(reterr, "the member is dead");
 }
 
 static void remove_stop_foresee(Work *w, StepForecast *f) {

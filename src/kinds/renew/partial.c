@@ -77,9 +77,7 @@ int partial_choose_members(Work *w, View *v, Error **reterr) {
 }
 
 int partial_needs_quorum(Work *w, Error **reterr) {
-        if (NOTES(w, renew_notes).no_quorum) {
-                skip_step(reterr, "too few members are left for a quorum");
-                return 0;
-        }
+        if (NOTES(w, renew_notes).no_quorum)
+                return skip_step(reterr, "too few members are left for a quorum");
         return 1;
 }

@@ -17,8 +17,7 @@ static int backup_check(Work *w, Error **reterr) {
         if (!etcd_is_silent(w))
                 return 1;
 
-        skip_step(reterr, NO_BACKUP);
-        return 0;
+        return skip_step(reterr, NO_BACKUP);
 }
 
 static int backup_apply(Work *w, Error **reterr) {

@@ -18,8 +18,7 @@ static int generate_check(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        skip_step(reterr, OF_FIRST_PHASE);
-        return 0;
+        return skip_step(reterr, OF_FIRST_PHASE);
 }
 
 static int generate_apply(Work *w, Error **reterr) {

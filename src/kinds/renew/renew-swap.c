@@ -18,8 +18,7 @@ static int swap_check(Work *w, Error **reterr) {
         if (!pause)
                 return 1;
 
-        skip_step(reterr, pause);
-        return 0;
+        return skip_step(reterr, pause);
 }
 
 static int swap_on_host(Work *w, Host *h, const char *phase, Error **reterr) {

@@ -24,10 +24,8 @@ int repair_gather_clients(Work *w, View *v, Error **reterr) {
 }
 
 static int repair_clients_check(Work *w, Error **ret_why) {
-        if (!repair_find(w, "client-left-over", NULL)) {
-                skip_step(ret_why, "no client directory lists a removed member");
-                return 0;
-        }
+        if (!repair_find(w, "client-left-over", NULL))
+                return skip_step(ret_why, "no client directory lists a removed member");
         return 1;
 }
 

@@ -10,8 +10,7 @@ static int repair_config_check(Work *w, Error **ret_why) {
         if (repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL))
                 return 1;
 
-        skip_step(ret_why, "every config.yaml matches the member list");
-        return 0;
+        return skip_step(ret_why, "every config.yaml matches the member list");
 }
 
 static int repair_config_apply(Work *w, Error **reterr) {

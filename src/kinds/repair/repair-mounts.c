@@ -7,8 +7,7 @@ static int repair_mounts_check(Work *w, Error **ret_why) {
         if (repair_find(w, "data-mount", NULL))
                 return 1;
 
-        skip_step(ret_why, "no member would start without its disk");
-        return 0;
+        return skip_step(ret_why, "no member would start without its disk");
 }
 
 static int repair_mounts_apply(Work *w, Error **reterr) {

@@ -7,8 +7,7 @@ static int repair_owner_check(Work *w, Error **ret_why) {
         if (repair_find(w, "data-owner", NULL))
                 return 1;
 
-        skip_step(ret_why, "every data directory is owned by etcd");
-        return 0;
+        return skip_step(ret_why, "every data directory is owned by etcd");
 }
 
 /* Learners, too, and whoever else is no member in the plan. */

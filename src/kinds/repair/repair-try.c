@@ -28,8 +28,7 @@ static int repair_try_check(Work *w, Error **ret_why) {
         if (is_changed(w, NULL))
                 return 1;
 
-        skip_step(ret_why, "no config.yaml and no data directory was changed");
-        return 0;
+        return skip_step(ret_why, "no config.yaml and no data directory was changed");
 }
 
 static int repair_try_apply(Work *w, Error **reterr) {

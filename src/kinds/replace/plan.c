@@ -29,14 +29,10 @@ static int remove_dead_check(Work *w, Error **reterr) {
         bool runs, has_peer_test_only;
         int r;
 
-        if (host_is_member(old)) {
-                skip_step(reterr, "the old member is alive, and is removed once the new node votes");
-                return 0;
-        }
-        if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0)) {
-                skip_step(reterr, "the old member was removed before the restarts");
-                return 0;
-        }
+        if (host_is_member(old))
+                return skip_step(reterr, "the old member is alive, and is removed once the new node votes");
+        if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
+                return skip_step(reterr, "the old member was removed before the restarts");
 
         /* A job with the installer has already found the member dead, and Deephaven may be down by now. It only repeats
          * the quick test of the peer port, and does not wait for a status request to time out. */
@@ -111,10 +107,8 @@ static bool saves_quorum(const Work *w) {
 static int remove_dead_early_check(Work *w, Error **reterr) {
         int r;
 
-        if (!saves_quorum(w)) {
-                skip_step(reterr, NO_QUORUM_SAVED);
-                return 0;
-        }
+        if (!saves_quorum(w))
+                return skip_step(reterr, NO_QUORUM_SAVED);
         r = step_trust_new_ca.check(w, reterr);
         if (r <= 0)
                 return r;

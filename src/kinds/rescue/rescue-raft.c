@@ -126,27 +126,21 @@ static int rescue_raft_check(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (w->request->options.backup) {
-                skip_step(reterr, "a restored backup has a raft snapshot");
-                return 0;
-        }
+        if (w->request->options.backup)
+                return skip_step(reterr, "a restored backup has a raft snapshot");
         if (NOTES(w, rescue_notes).snapshot_counts) /* An earlier attempt was interrupted. */
                 return 1;
 
         r = describe_host(w, own, reterr);
         if (r < 0)
                 return r;
-        if (own->facts.data_directory.has_raft_snapshot) {
-                skip_step(reterr, "the member already has a raft snapshot");
-                return 0;
-        }
+        if (own->facts.data_directory.has_raft_snapshot)
+                return skip_step(reterr, "the member already has a raft snapshot");
 
         /* After a crash, etcd may not be running. The snapshot does no harm to a version that does not need it. */
         r = etcd_status(w->etcd, own->client_url, ETCD_TIMEOUT, &status, NULL);
-        if (r >= 0 && !version_forces_without_log(status.version)) {
-                skip_step(reterr, "this etcd version keeps its log complete");
-                return 0;
-        }
+        if (r >= 0 && !version_forces_without_log(status.version))
+                return skip_step(reterr, "this etcd version keeps its log complete");
         return 1;
 }
 

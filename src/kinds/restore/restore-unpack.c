@@ -58,8 +58,7 @@ static int restore_unpack_check(Work *w, Error **reterr) {
         if (has_fresh_host(w))
                 return 1;
 
-        skip_step(reterr, ALL_CONFIGURED);
-        return 0;
+        return skip_step(reterr, ALL_CONFIGURED);
 }
 
 static int restore_unpack_apply(Work *w, Error **reterr) {
