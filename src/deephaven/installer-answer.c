@@ -21,7 +21,6 @@ typedef struct FolderAnswer {
 } FolderAnswer;
 DECLARE_RECORD(FolderAnswer, folder_answer);
 
-/* clang-format off */
 DEFINE_RECORD(FolderAnswer, folder_answer,
         FIELD(error),
         FIELD(hint),
@@ -29,7 +28,6 @@ DEFINE_RECORD(FolderAnswer, folder_answer,
         FIELD(outdated),
         FIELD(has_script),
         FIELD(jar));
-/* clang-format on */
 
 int installer_inspect(const char *dir, bool need_jar, Installer *ret, Error **reterr) {
         int r;

@@ -12,13 +12,11 @@
 #include "basic/string-util.h"
 #include "kinds/kinds.h"
 
-/* clang-format off */
 DEFINE_RECORD(JobAudit, job_audit,
         FIELD_RECORD(requested_by, requester),
         FIELD_RECORD(taken_over_by, requester),
         FIELD_RECORD(own_end, recorded_end),
         FIELD_LIST(rollbacks, job_rollback, .empty = EMPTY_OMIT));
-/* clang-format on */
 
 Job *job_free(Job *j) {
         if (!j)

@@ -13,7 +13,6 @@
 #include "basic/untrusted-path.h"
 #include "data-directory.h"
 
-/* clang-format off */
 DEFINE_RECORD(PlaceOwner, place_owner,
         FIELD(uid),
         FIELD(gid),
@@ -24,7 +23,6 @@ DEFINE_RECORD(PlaceNote, place_note,
         FIELD(state, .absent = DATA_DIRECTORY_IN_USE),
         FIELD_RECORD(owner, place_owner, .empty = EMPTY_NULL),
         FIELD(parent));
-/* clang-format on */
 
 /* ---- where it is ---- */
 

@@ -12,7 +12,6 @@
 #include "history/history.h"
 #include "protocol/job-kind.h"
 
-/* clang-format off */
 DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(job, .required = true),
         FIELD(dir, .required = true),
@@ -25,7 +24,6 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(installed),
         FIELD(began_usec, .empty = EMPTY_OMIT),
         FIELD(ended_usec, .empty = EMPTY_OMIT));
-/* clang-format on */
 
 char *installed_cnf_stamp(void) {
         struct stat st = {};

@@ -8,7 +8,6 @@
 #include "basic/json-file.h"
 #include "basic/string-util.h"
 
-/* clang-format off */
 DEFINE_RECORD(HostLock, lock_file,
         FIELD(job),
         FIELD(coordinator),
@@ -19,7 +18,6 @@ DEFINE_RECORD(HostOutcome, outcome_file,
         FIELD(outcome, .required = true),
         FIELD(by),
         FIELD(time_usec));
-/* clang-format on */
 
 void host_lock_done(HostLock *lock) {
         lock_file_done(lock);

@@ -15,14 +15,12 @@
 #define BOTH_DIRS "{" OUTBOX_DIR "," OUTBOX_SPARE_DIR "}"
 #define TEXT_SIZE_MAX (64U * 1024U)
 
-/* clang-format off */
 DEFINE_RECORD(Notification, notification,
         FIELD(event),
         FIELD(host),
         FIELD(text),
         FIELD_LIST(appeared, finding_record, .empty = EMPTY_OMIT),
         FIELD_LIST(gone, finding_record, .empty = EMPTY_OMIT));
-/* clang-format on */
 
 bool outbox_has_recipient(void) {
         _cleanup_(notify_conf_done) NotifyConf conf = {};

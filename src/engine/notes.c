@@ -4,7 +4,6 @@
 
 #include <pthread.h>
 
-/* clang-format off */
 DEFINE_RECORD(KnownKey, known_key,
         FIELD(key),
         FIELD(revision));
@@ -24,7 +23,6 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(dead_host_answers, .key = "dead-host-answers"),
         FIELD(dead_member, .key = "dead-member"),
         FIELD(cuts_off, .key = "cuts-off"));
-/* clang-format on */
 
 struct Notes {
         pthread_mutex_t mutex; /* for the pool */

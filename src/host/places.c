@@ -17,10 +17,8 @@
 
 #define PLACES_MAX 3U
 
-/* clang-format off */
 DEFINE_RECORD(Places, places,
         FIELD_LIST(items, place_note, .key = "places"));
-/* clang-format on */
 
 static void add_place(Places *places, const char *path, bool parent, Pool **pool) {
         const PlaceNote *place;
@@ -63,11 +61,9 @@ typedef struct DataNote {
 } DataNote;
 DECLARE_RECORD_PART(DataNote, data_note);
 
-/* clang-format off */
 DEFINE_RECORD(DataNote, data_note,
         FIELD(path, .required = true),
         FIELD(state, .absent = DATA_DIRECTORY_IN_USE));
-/* clang-format on */
 
 static const NoteKind note_kind = { "data", data_note_type };
 

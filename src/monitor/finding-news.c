@@ -5,11 +5,9 @@
 #include "basic/string-util.h"
 #include "guidance/next-steps-text.h"
 
-/* clang-format off */
 DEFINE_RECORD(Reported, reported,
         FIELD_LIST(findings, finding_record),
         FIELD(put_off));
-/* clang-format on */
 
 /* The evidence is no part of a finding's identity: it has figures that change all the time. */
 static bool has_finding(const FindingRecord *list, size_t n, const FindingRecord *f) {

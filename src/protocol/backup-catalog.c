@@ -7,7 +7,6 @@
 #define CLOCKS_DIFFER_MAX (86400 * USEC_PER_SEC)
 #define SAVING_MAX (3600 * USEC_PER_SEC)
 
-/* clang-format off */
 DEFINE_RECORD(BackupDescription, backup_description,
         FIELD(job, .required = true),
         FIELD(kind),
@@ -52,7 +51,6 @@ DEFINE_RECORD(CatalogHost, catalog_host,
 DEFINE_RECORD(Catalog, catalog,
         FIELD_LIST(backups, catalog_entry),
         FIELD_LIST(hosts, catalog_host, .required = true));
-/* clang-format on */
 
 bool backup_is_good(const BackupDescription *d) {
         if (d->damaged || d->fell_from || streq(d->reason, BACKUP_REPLACED))

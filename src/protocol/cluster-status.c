@@ -2,7 +2,6 @@
 
 #include "cluster-status.h"
 
-/* clang-format off */
 DEFINE_RECORD(MemberFigures, member_figures,
         FIELD(version),
         FIELD(db_size_in_use),
@@ -47,4 +46,3 @@ DEFINE_RECORD(ClusterStatus, cluster_status,
         FIELD(config_error),
         FIELD(foreign_endpoints),
         FIELD_LIST(clients_behind, clients_behind, .empty = EMPTY_OMIT));
-/* clang-format on */

@@ -9,7 +9,6 @@
 #define PATTERN_CHARACTERS "\\^$[()|*+?{"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
-/* clang-format off */
 DEFINE_RECORD(DeephavenProcess, deephaven_process,
         FIELD(name, .required = true),
         FIELD(status, .required = true),
@@ -45,7 +44,6 @@ DEFINE_RECORD(DeephavenFacts, deephaven_facts,
         FIELD(silent, .empty = EMPTY_OMIT),
         FIELD(outside, .empty = EMPTY_OMIT),
         FIELD(by_login, .empty = EMPTY_OMIT));
-/* clang-format on */
 
 const DeephavenProcess *deephaven_find_process(const DeephavenFacts *facts, const char *name) {
         FOREACH_ITEM (process, facts, processes)

@@ -8,7 +8,6 @@ static json_t *finding_to_next(const void *record) {
         return hints_to_next(f->hints, f->n_hints);
 }
 
-/* clang-format off */
 DEFINE_RECORD(FindingFix, finding_fix,
         FIELD(initial_cluster, .key = "initial-cluster"),
         FIELD(initial_cluster_state, .key = "initial-cluster-state"),
@@ -32,4 +31,3 @@ DEFINE_RECORD(FindingRecord, finding_record,
         FIELD_LIST(next_steps, task, .empty = EMPTY_OMIT),
         FIELD_LIST(give_up_steps, task, .empty = EMPTY_OMIT),
         FIELD_RECORD(fix, finding_fix, .empty = EMPTY_NULL));
-/* clang-format on */

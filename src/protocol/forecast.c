@@ -2,7 +2,6 @@
 
 #include "forecast.h"
 
-/* clang-format off */
 DEFINE_RECORD(ForecastStep, forecast_step,
         FIELD(index),
         FIELD(step),
@@ -25,4 +24,3 @@ DEFINE_RECORD(Forecast, forecast,
         FIELD(seconds),
         FIELD(outage_seconds),
         FIELD(members_after));
-/* clang-format on */

@@ -2,7 +2,6 @@
 
 #include "history-change.h"
 
-/* clang-format off */
 DEFINE_RECORD(HistoryChange, history_change,
         FIELD(entry),
         FIELD(job, .required = true),
@@ -24,4 +23,3 @@ DEFINE_RECORD(HistoryChange, history_change,
 
 DEFINE_RECORD(HistoryChanges, history_changes,
         FIELD_LIST(items, history_change));
-/* clang-format on */

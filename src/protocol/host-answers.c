@@ -2,7 +2,6 @@
 
 #include "host-answers.h"
 
-/* clang-format off */
 DEFINE_RECORD(RecallAnswer, recall_answer,
         FIELD(known),
         FIELD(job),
@@ -65,4 +64,3 @@ DEFINE_RECORD(DatabaseAnswer, database_answer,
 
 DEFINE_RECORD(PartAnswer, part_answer,
         FIELD(total, .required = true));
-/* clang-format on */

@@ -8,7 +8,6 @@
 
 #define TIMEOUT_DEFAULT (180 * USEC_PER_SEC)
 
-/* clang-format off */
 DEFINE_RECORD(HostCall, host_call,
         FIELD(job),
         FIELD(step),
@@ -187,7 +186,6 @@ DEFINE_RECORD(ManageUnitRequest, manage_unit_request,
         FIELD(verb),
         FIELD(alone.cluster),
         FIELD(alone.member));
-/* clang-format on */
 
 int host_call_add(json_t *request, const HostCall *call) {
         return json_object_update_new(request, record_write(host_call_type(), call)) < 0 ? -EILSEQ : 0;

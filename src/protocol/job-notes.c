@@ -4,7 +4,6 @@
 
 #include "basic/string-util.h"
 
-/* clang-format off */
 DEFINE_RECORD(BackupNote, backup_note,
         FIELD(path),
         FIELD(bytes),
@@ -158,7 +157,6 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_LIST(restarts, restart_note),
         FIELD_LIST(voter_history, voter_count, .key = "voter-history"),
         FIELD_RECORD(takeover, takeover_note, .key = "taken-over"));
-/* clang-format on */
 
 char *process_notes_to_string(const ProcessNote *processes, size_t n) {
         char *list = NULL;

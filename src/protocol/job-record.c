@@ -19,7 +19,6 @@ JobState job_state_from_string(const char *s) {
         return _JOB_STATE_INVALID;
 }
 
-/* clang-format off */
 DEFINE_RECORD(Requester, requester,
         FIELD(user, .empty = EMPTY_NULL),
         FIELD(unit, .empty = EMPTY_NULL),
@@ -68,7 +67,6 @@ DEFINE_RECORD(JobRecord, job_record,
         FIELD_RECORD(own_end, recorded_end),
         FIELD_LIST(rollbacks, job_rollback, .empty = EMPTY_OMIT),
         FIELD_RECORD(problem, problem));
-/* clang-format on */
 
 char *requester_to_string(const Requester *requester) {
         if (requester->user && requester->unit)

@@ -2,7 +2,6 @@
 
 #include "membership-record.h"
 
-/* clang-format off */
 DEFINE_RECORD(NodeRecord, node_record,
         FIELD(address),
         FIELD(url),
@@ -14,4 +13,3 @@ DEFINE_RECORD(MembershipRecord, membership_record,
         FIELD_LIST(members, node_record, .empty = EMPTY_OMIT),
         FIELD_LIST(left, node_record, .empty = EMPTY_OMIT),
         FIELD(certificates_known));
-/* clang-format on */

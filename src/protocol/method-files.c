@@ -23,13 +23,11 @@ void method_files_done(MethodFiles *f) {
         free(f->result);
 }
 
-/* clang-format off */
 DEFINE_RECORD(MethodResult, method_result,
         FIELD(answer),
         FIELD(error, .empty = EMPTY_OMIT),
         FIELD(why),
         FIELD_RECORD(problem, problem));
-/* clang-format on */
 
 int method_answer(const json_t *result, json_t **ret, Error **reterr) {
         _cleanup_(method_result_done) MethodResult read = {};

@@ -2,7 +2,6 @@
 
 #include "proof.h"
 
-/* clang-format off */
 DEFINE_RECORD(ClientLogin, client_login,
         FIELD(user, .required = true),
         FIELD(password, .required = true),
@@ -32,7 +31,6 @@ DEFINE_RECORD(ProofResult, proof_result,
         FIELD(revision, .empty = EMPTY_OMIT),
         FIELD(keys),
         FIELD(alarms));
-/* clang-format on */
 
 ClientLogin client_login_of(const json_t *folders, const char *folder) {
         _cleanup_(pool_freep) Pool *pool = NULL;

@@ -2,7 +2,6 @@
 
 #include "roster.h"
 
-/* clang-format off */
 DEFINE_RECORD(RosterHost, roster_host,
         FIELD(address),
         FIELD(hostname),
@@ -32,4 +31,3 @@ DEFINE_RECORD(PortablePlan, portable_plan,
         FIELD(authorities),
         FIELD(revert),
         FIELD_RECORD(reverted_by, requester));
-/* clang-format on */

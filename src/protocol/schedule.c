@@ -4,7 +4,6 @@
 
 #include "job-kind.h"
 
-/* clang-format off */
 DEFINE_RECORD(Schedule, schedule,
         FIELD(nodes, .required = true),
         FIELD_RECORD(options, job_options, .required = true),
@@ -37,7 +36,6 @@ DEFINE_RECORD(ScheduleEntry, schedule_entry,
 
 DEFINE_RECORD(ScheduleList, schedule_list,
         FIELD_LIST(items, schedule_entry));
-/* clang-format on */
 
 const char *schedule_kind(const JobOptions *options) {
         if (options->old)

@@ -4,7 +4,6 @@
 
 char *const setup_timers[] = { (char *) "dhetcd-backup.timer", (char *) "dhetcd-doctor.timer", NULL };
 
-/* clang-format off */
 DEFINE_RECORD(SetupSetting, setup_setting,
         FIELD(section, .required = true),
         FIELD(name, .required = true),
@@ -67,4 +66,3 @@ DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(has_deephaven),
         FIELD_LIST(refusals, setup_refusal),
         FIELD_RECORD(survey, setup_survey));
-/* clang-format on */

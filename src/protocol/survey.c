@@ -2,7 +2,6 @@
 
 #include "survey.h"
 
-/* clang-format off */
 DEFINE_RECORD(SurveyPeer, survey_peer,
         FIELD(url, .required = true),
         FIELD(tls),
@@ -78,7 +77,6 @@ DEFINE_RECORD(SurveyAnswer, survey_answer,
         FIELD(syncs.usec, .empty = EMPTY_OMIT),
         FIELD(syncs.count, .empty = EMPTY_OMIT),
         FIELD(syncs.error));
-/* clang-format on */
 
 void survey_answer_limit(SurveyAnswer *answer) {
         if (answer->n_peers > SURVEY_PEERS_MAX)

@@ -4,7 +4,6 @@
 
 #include "basic/json-util.h"
 
-/* clang-format off */
 DEFINE_RECORD(PortFacts, port_facts,
         FIELD(chain),
         FIELD(anchor),
@@ -13,7 +12,6 @@ DEFINE_RECORD(PortFacts, port_facts,
 DEFINE_RECORD(TlsFacts, tls_facts,
         FIELD_RECORD(client, port_facts),
         FIELD_RECORD(peer, port_facts));
-/* clang-format on */
 
 TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
         const json_t *json = pool_take_json(pool, tls_facts_write(from));

@@ -2,7 +2,6 @@
 
 #include "trial.h"
 
-/* clang-format off */
 DEFINE_RECORD(TrialInput, trial_input,
         FIELD_RECORD(request, try_member_request),
         FIELD(timeout),
@@ -31,4 +30,3 @@ DEFINE_RECORD(TrialAnswer, trial_answer,
         FIELD(represents_unit),
         FIELD(database_index, .empty = EMPTY_OMIT),
         FIELD(applied_index, .empty = EMPTY_OMIT));
-/* clang-format on */

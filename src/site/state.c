@@ -2,7 +2,6 @@
 
 #include "state.h"
 
-/* clang-format off */
 DEFINE_RECORD(HandledService, handled_service,
         FIELD(host, .required = true),
         FIELD(name, .required = true),
@@ -26,7 +25,6 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(lost_roles, .key = "lost-roles", .empty = EMPTY_NULL),
         FIELD_LIST(restart_tasks, task, .key = "restart-tasks"),
         FIELD(first_run_left_out, .key = "first-run-left-out"));
-/* clang-format on */
 
 void *installer_state_new(void) {
         return xcalloc(1, sizeof(InstallerState));

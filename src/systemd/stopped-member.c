@@ -23,14 +23,12 @@ typedef struct BlockNote {
 } BlockNote;
 DECLARE_RECORD(BlockNote, block_note);
 
-/* clang-format off */
 DEFINE_RECORD(BlockNote, block_note,
         FIELD(text, .empty = EMPTY_NULL),
         FIELD(folder));
 
 DEFINE_RECORD(StoppedUnits, stopped_units,
         FIELD(units));
-/* clang-format on */
 
 /* Returns 1, or 0 if the job has no note. */
 static int find_note(const char *job, BlockNote *ret, Error **reterr) {

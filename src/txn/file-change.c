@@ -2,7 +2,6 @@
 
 #include "file-change.h"
 
-/* clang-format off */
 DEFINE_RECORD(FileChange, file_change,
         FIELD(what),
         FIELD(paths),
@@ -10,4 +9,3 @@ DEFINE_RECORD(FileChange, file_change,
 
 DEFINE_RECORD(FileChanges, file_changes,
         FIELD_LIST(items, file_change));
-/* clang-format on */

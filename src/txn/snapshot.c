@@ -69,7 +69,6 @@ typedef struct SnapshotInfo {
 } SnapshotInfo;
 DECLARE_RECORD(SnapshotInfo, snapshot_info);
 
-/* clang-format off */
 DEFINE_RECORD(SnapshotInfo, snapshot_info,
         FIELD(digest, .required = true),
         FIELD(note, .empty = EMPTY_NULL),
@@ -83,7 +82,6 @@ DEFINE_RECORD(InPlace, in_place,
         FIELD(spared),
         FIELD(ended),
         FIELD(begun));
-/* clang-format on */
 
 /* The caller calls snapshot_info_done() also after a failure. */
 static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {

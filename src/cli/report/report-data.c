@@ -2,7 +2,6 @@
 
 #include "report-data.h"
 
-/* clang-format off */
 DEFINE_RECORD(LineProgress, line_progress,
         FIELD(done),
         FIELD(total),
@@ -38,4 +37,3 @@ DEFINE_RECORD(Report, report,
         FIELD(system),
         FIELD_LIST(gaps, write_gap),
         FIELD_LIST(tolerance, tolerance_period));
-/* clang-format on */

@@ -33,11 +33,9 @@ typedef struct BackupRow {
 } BackupRow;
 DECLARE_RECORD_PART(BackupRow, backup_row);
 
-/* clang-format off */
 DEFINE_RECORD(BackupRow, backup_row,
         FIELD_RECORD(entry, catalog_entry, .flat = true),
         FIELD(state, .empty = EMPTY_NULL));
-/* clang-format on */
 
 typedef struct BackupRows {
         Pool *pool;

@@ -25,7 +25,6 @@ typedef struct OldNote {
 } OldNote;
 DECLARE_RECORD(OldNote, old_note);
 
-/* clang-format off */
 DEFINE_RECORD(OldNote, old_note,
         FIELD(job, .required = true),
         FIELD(kind),
@@ -33,7 +32,6 @@ DEFINE_RECORD(OldNote, old_note,
         FIELD(left_out),
         FIELD(members),
         FIELD(force));
-/* clang-format on */
 
 typedef struct OldJob {
         JobOrder order;

@@ -43,7 +43,6 @@ typedef struct BoltMeta {
         uint64_t root, sequence, freelist, pages;
 } BoltMeta;
 
-/* clang-format off */
 DEFINE_RECORD(BackupMember, backup_member,
         FIELD(address),
         FIELD(name),
@@ -60,7 +59,6 @@ DEFINE_RECORD(BackupManifest, backup_manifest,
         FIELD(clients),
         FIELD(settings),
         FIELD(sums));
-/* clang-format on */
 
 Backup *backup_free(Backup *b) {
         if (!b)

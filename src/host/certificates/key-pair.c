@@ -26,7 +26,6 @@
 DEFINE_CLEANUP(BIO *, BIO_free_all)
 DEFINE_CLEANUP(EVP_PKEY *, EVP_PKEY_free)
 
-/* clang-format off */
 DEFINE_RECORD(KeyPair, key_pair,
         FIELD(cert, .required = true),
         FIELD(key, .required = true),
@@ -34,7 +33,6 @@ DEFINE_RECORD(KeyPair, key_pair,
         FIELD(new_cert, .required = true),
         FIELD(new_key, .required = true),
         FIELD(trusted, .empty = EMPTY_OMIT));
-/* clang-format on */
 
 enum { JOIN = 1, LINK, SWAP, UNLINK, PART };
 

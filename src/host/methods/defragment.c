@@ -24,10 +24,8 @@ typedef struct DefragNote {
 } DefragNote;
 DECLARE_RECORD_PART(DefragNote, defrag_note);
 
-/* clang-format off */
 DEFINE_RECORD(DefragNote, defrag_note,
         FIELD(path, .required = true));
-/* clang-format on */
 
 static const NoteKind note_kind = { "defrag", defrag_note_type };
 

@@ -93,13 +93,11 @@ typedef struct OwnersNote {
 } OwnersNote;
 DECLARE_RECORD_PART(OwnersNote, owners_note);
 
-/* clang-format off */
 DEFINE_RECORD(OwnersNote, owners_note,
         FIELD(path, .required = true),
         FIELD(parent, .required = true),
         FIELD(parent_owner),
         FIELD(owners));
-/* clang-format on */
 
 static const NoteKind note_kind = { "owners", owners_note_type };
 

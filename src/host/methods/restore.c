@@ -30,11 +30,9 @@ typedef struct SwapNote {
 } SwapNote;
 DECLARE_RECORD_PART(SwapNote, swap_note);
 
-/* clang-format off */
 DEFINE_RECORD(SwapNote, swap_note,
         FIELD(path, .required = true),
         FIELD(keep_used));
-/* clang-format on */
 
 static const NoteKind note_kind = { "swap", swap_note_type };
 

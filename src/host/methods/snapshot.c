@@ -20,12 +20,10 @@
 #define STABLE_TIMEOUT (20 * USEC_PER_SEC)
 #define STABLE_POLL_NSEC 200000000
 
-/* clang-format off */
 DEFINE_RECORD(SnapshotNote, snapshot_note,
         FIELD(active, .required = true),
         FIELD(enabled, .required = true),
         FIELD_RECORD(places, places, .flat = true));
-/* clang-format on */
 
 /* What counts is whether it runs: a failed unit runs as little as a stopped one. */
 const char *snapshot_run_state(const UnitState *unit) {

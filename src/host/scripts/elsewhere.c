@@ -30,13 +30,11 @@ typedef struct ElsewhereNote {
 } ElsewhereNote;
 DECLARE_RECORD_PART(ElsewhereNote, elsewhere_note);
 
-/* clang-format off */
 DEFINE_RECORD(ElsewhereNote, elsewhere_note,
         FIELD(paths),
         FIELD(units),
         FIELD(run),
         FIELD(begun));
-/* clang-format on */
 
 static const NoteKind note_kind = { "elsewhere", elsewhere_note_type };
 

@@ -2,7 +2,5 @@
 
 #include "add.h"
 
-/* clang-format off */
 DEFINE_RECORD(AddNotes, add_notes,
         FIELD(unpacked_early, .key = "unpacked-early"));
-/* clang-format on */

@@ -35,10 +35,8 @@ typedef struct LastNight {
 } LastNight;
 DECLARE_RECORD(LastNight, last_night);
 
-/* clang-format off */
 DEFINE_RECORD(LastNight, last_night,
         FIELD(backup));
-/* clang-format on */
 
 void night_free(void *state) {
         Night *n = state;

@@ -2,8 +2,6 @@
 
 #include "defrag.h"
 
-/* clang-format off */
 DEFINE_RECORD(DefragNotes, defrag_notes,
         FIELD(compacted),
         FIELD(alarm_stays, .key = "alarm-stays"));
-/* clang-format on */

@@ -148,12 +148,10 @@ typedef struct PruneNotes {
 } PruneNotes;
 DECLARE_RECORD_PART(PruneNotes, prune_notes);
 
-/* clang-format off */
 DEFINE_RECORD(PruneNotes, prune_notes,
         FIELD(paths),
         FIELD(former),
         FIELD(backups));
-/* clang-format on */
 
 /* Returns the address of the member that a job has removed, or NULL. Unlike a job record, the history does not expire,
  * and every member has it. Caller frees. */

@@ -2,7 +2,6 @@
 
 #include "state.h"
 
-/* clang-format off */
 DEFINE_RECORD(RehearsalProblem, rehearsal_problem,
         FIELD(text),
         FIELD(preflight),
@@ -14,4 +13,3 @@ DEFINE_RECORD(RehearseNotes, rehearse_notes,
         FIELD(client_port, .key = "scratch-port"),
         FIELD(link_rate, .key = "link-rate"),
         FIELD(measured));
-/* clang-format on */

@@ -2,7 +2,6 @@
 
 #include "renew.h"
 
-/* clang-format off */
 DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(expired),
         FIELD(no_quorum, .key = "no-quorum"),
@@ -13,7 +12,6 @@ DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(ca_usec, .key = "ca-installed"),
         FIELD(tls, .key = "renewed-tls"),
         FIELD(pauses));
-/* clang-format on */
 
 const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool) {
         const json_t *noted = json_object_get(NOTES(w, renew_notes).tls, address);

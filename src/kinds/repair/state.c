@@ -3,7 +3,6 @@
 #include "engine/notes.h"
 #include "repair.h"
 
-/* clang-format off */
 DEFINE_RECORD(Repair, repair,
         FIELD(id),
         FIELD(host),
@@ -11,7 +10,6 @@ DEFINE_RECORD(Repair, repair,
 
 DEFINE_RECORD(RepairNotes, repair_notes,
         FIELD_LIST(repairs, repair));
-/* clang-format on */
 
 const FindingFix *repair_find(const Work *w, const char *id, const char *host) {
         const RepairNotes notes = NOTES(w, repair_notes);

@@ -4,7 +4,6 @@
 
 #include "restore.h"
 
-/* clang-format off */
 DEFINE_RECORD(RestoredCluster, restored_cluster,
         FIELD(token),
         FIELD(bump),
@@ -14,7 +13,6 @@ DEFINE_RECORD(RestoredCluster, restored_cluster,
 DEFINE_RECORD(RestoreNotes, restore_notes,
         FIELD_RECORD(cluster, restored_cluster, .key = "restore"),
         FIELD(decision_recorded, .key = "decision-recorded"));
-/* clang-format on */
 
 int restore_open_backup(Work *w, Error **reterr) {
         RestoreState *state;
