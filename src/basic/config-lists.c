@@ -12,7 +12,7 @@
 
 int host_names_add(char ***list, const char *value, const char **ret_wrong) {
         size_t n = strcspn(value, BLANKS);
-        _cleanup_free_ char *first = xstrndup(value, n), *item = NULL;
+        _cleanup_free_ char *first = xstrndup(value, n);
         const char *name = value + n + strspn(value + n, BLANKS);
         char address[ADDRESS_MAX], other[ADDRESS_MAX];
 
@@ -24,8 +24,7 @@ int host_names_add(char ***list, const char *value, const char **ret_wrong) {
         else if (!node_name_is_valid(name) || *name == '-')
                 return -EINVAL;
 
-        item = format("%s %s", address, name);
-        strv_append(list, item);
+        strv_appendf(list, "%s %s", address, name);
         return 0;
 }
 
@@ -41,7 +40,7 @@ const char *host_names_find(char *const *list, const char *address) {
 
 int host_ports_add(char ***list, const char *value, const char **ret_wrong) {
         size_t n = strcspn(value, BLANKS);
-        _cleanup_free_ char *first = xstrndup(value, n), *item = NULL;
+        _cleanup_free_ char *first = xstrndup(value, n);
         const char *digits = value + n + strspn(value + n, BLANKS);
         unsigned long port = strtoul(digits, NULL, 10);
         char address[ADDRESS_MAX];
@@ -50,8 +49,7 @@ int host_ports_add(char ***list, const char *value, const char **ret_wrong) {
         if (!address_canonical(first, address) || digits[strspn(digits, "0123456789")] || port < 1 || port > 65535)
                 return -EINVAL;
 
-        item = format("%s %lu", address, port);
-        strv_append(list, item);
+        strv_appendf(list, "%s %lu", address, port);
         return 0;
 }
 

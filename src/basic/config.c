@@ -96,16 +96,14 @@ typedef struct Reader {
 } Reader;
 
 static void note_problem(Reader *r, char ***list, const char *what, const char *detail) {
-        _cleanup_free_ char *text = NULL;
         size_t n = strv_length(*list);
 
         if (n > PROBLEMS_MAX)
                 return;
         if (n == PROBLEMS_MAX)
-                text = format("%s:%u: further problems from this line on are not listed", r->path, r->line);
+                strv_appendf(list, "%s:%u: further problems from this line on are not listed", r->path, r->line);
         else
-                text = format("%s:%u: %s%s", r->path, r->line, what, detail);
-        strv_append(list, text);
+                strv_appendf(list, "%s:%u: %s%s", r->path, r->line, what, detail);
 }
 
 static void set_string(char **field, const char *value) {

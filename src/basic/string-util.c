@@ -58,6 +58,17 @@ void strv_append(char ***v, const char *string) {
         (*v)[n + 1] = NULL;
 }
 
+void strv_appendf(char ***v, const char *fmt, ...) {
+        _cleanup_free_ char *s = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        s = format_args(fmt, ap);
+        va_end(ap);
+
+        strv_append(v, s);
+}
+
 void strv_append_once(char ***v, const char *s) {
         if (!strv_contains(*v, s))
                 strv_append(v, s);

@@ -52,6 +52,7 @@ bool path_is_below(const char *path, const char *root);
 bool strv_covers(char *const *roots, const char *path);
 void strv_append(char ***v, const char *s);      /* copies s */
 void strv_append_once(char ***v, const char *s); /* unless it is there */
+void strv_appendf(char ***v, const char *fmt, ...) _printf_(2, 3);
 char **strv_copy(char *const *v);
 void strv_sort(char **v);
 char *strv_join(char *const *v, const char *separator);

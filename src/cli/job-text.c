@@ -28,15 +28,14 @@ static char *members_to_string(const JobView *job, bool after) {
         _cleanup_strv_ char **all = NULL;
 
         FOREACH_ITEM (host, job, hosts) {
-                _cleanup_free_ char *on = host_to_string(host), *one = NULL;
+                _cleanup_free_ char *on = host_to_string(host);
                 bool member = after ? json_is_true(host->after) : host->before;
 
                 if (after && !host->after)
                         return NULL;
                 if (!member)
                         continue;
-                one = format("%s on %s", host->name ?: "a member", on);
-                strv_append(&all, one);
+                strv_appendf(&all, "%s on %s", host->name ?: "a member", on);
         }
         return all ? strv_join(all, ", ") : NULL;
 }
@@ -62,12 +61,12 @@ static char *options_to_string(const json_t *options) {
         json_t *value;
 
         json_object_foreach ((json_t *) options, name, value) {
-                _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text);
+                _cleanup_free_ char *text = option_to_string(name, value);
 
                 if (json_is_false(value) || streq(text, "") || streq(name, OPTION_REQUEST_REASON) ||
                     streq(name, OPTION_SCHEDULED_CNF))
                         continue;
-                strv_append(&all, one);
+                strv_appendf(&all, "%s: %s", name, text);
         }
         return all ? strv_join(all, ", ") : NULL;
 }

@@ -152,16 +152,15 @@ static int report_faults(const Faults *f, Error **reterr) {
         int r = 0;
 
         for (Fault fault = 0; fault < _FAULT_MAX; fault++) {
-                _cleanup_free_ char *paths = NULL, *what = NULL, *sentence = NULL, *mending = NULL;
+                _cleanup_free_ char *paths = NULL, *what = NULL, *mending = NULL;
 
                 if (!f->paths[fault])
                         continue;
 
                 paths = strv_join(f->paths[fault], ", ");
                 what = describe_fault(fault, strv_length(f->paths[fault]), f->stranger, f->uid);
-                sentence = format("%s %s", paths, what);
                 mending = mending_command(f, fault);
-                strv_append(&sentences, sentence);
+                strv_appendf(&sentences, "%s %s", paths, what);
                 strv_append(&commands, mending);
         }
 

@@ -28,11 +28,9 @@ char *port_test_command(const PortTarget *targets, size_t n) {
         _cleanup_free_ char *joined = NULL;
 
         for (size_t i = 0; i < n; i++) {
-                _cleanup_free_ char *call = format("t %zu %s %u & ", i, targets[i].address, targets[i].port);
-
                 assert(address_check(targets[i].address) >= 0);
 
-                strv_append(&calls, call);
+                strv_appendf(&calls, "t %zu %s %u & ", i, targets[i].address, targets[i].port);
         }
 
         joined = strv_join(calls, "");
@@ -84,9 +82,8 @@ static PortState find_state(const char *output, size_t index) {
 
 static void append_endpoint(char ***list, const PortTarget *target) {
         bool ipv6 = strchr(target->address, ':');
-        _cleanup_free_ char *endpoint = format(ipv6 ? "[%s]:%u" : "%s:%u", target->address, target->port);
 
-        strv_append(list, endpoint);
+        strv_appendf(list, ipv6 ? "[%s]:%u" : "%s:%u", target->address, target->port);
 }
 
 void port_test_judge(const PortTarget *targets, size_t n, const char *output, Pool **pool, ClientServer *server) {

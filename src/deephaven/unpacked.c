@@ -16,10 +16,8 @@
 #define LIST_MAX 20U /* more would say no more */
 
 static void add_problem(char ***list, const char *path, const char *what) {
-        _cleanup_free_ char *text = format("%s %s", path, what);
-
         if (strv_length(*list) < LIST_MAX)
-                strv_append(list, text);
+                strv_appendf(list, "%s %s", path, what);
 }
 
 /* ---- the clients ---- */

@@ -53,15 +53,14 @@ static unsigned line_of(const Parser *p, const char *at) {
 static void report_line(Parser *p, const char *at, const char *fmt, ...) _printf_(3, 4);
 
 static void report_line(Parser *p, const char *at, const char *fmt, ...) {
-        _cleanup_free_ char *cause = NULL, *text = NULL;
+        _cleanup_free_ char *cause = NULL;
         va_list ap;
 
         va_start(ap, fmt);
         cause = format_args(fmt, ap);
         va_end(ap);
 
-        text = format(NOTIFY_CONF ":%u: %s", line_of(p, at), cause);
-        strv_append(&p->ignored, text);
+        strv_appendf(&p->ignored, NOTIFY_CONF ":%u: %s", line_of(p, at), cause);
 }
 
 /* Returns the setting that a line means, however it spells the name: "export MAIL_TO", "MailTo". Otherwise -ENOENT. */

@@ -133,11 +133,10 @@ char **restore_program_command(const RestoreCommand *c) {
                 "--skip-hash-check",
                 NULL,
         };
-        _cleanup_free_ char *bump = format("--bump-revision=%lld", (long long) c->bump);
         char **command = strv_copy((char *const *) always);
 
         if (c->bump > 0) {
-                strv_append(&command, bump);
+                strv_appendf(&command, "--bump-revision=%lld", (long long) c->bump);
                 strv_append(&command, "--mark-compacted");
         }
 

@@ -168,11 +168,10 @@ typedef struct SocketSearch {
 
 static void add_socket(const TcpEntry *entry, void *userdata) {
         const SocketSearch *s = userdata;
-        _cleanup_free_ char *name = format("socket:[%" PRIu64 "]", entry->inode);
 
         if (entry->state == TCP_ESTABLISHED && is_among(s->from, entry->remote) &&
             (!s->sshd || has_port(s->sshd, entry->local_port)))
-                strv_append(s->list, name);
+                strv_appendf(s->list, "socket:[%" PRIu64 "]", entry->inode);
 }
 
 int revocation_list_sockets(const char *from, const Sshd *sshd, char ***ret) {

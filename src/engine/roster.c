@@ -242,12 +242,9 @@ char *work_initial_cluster(const Work *w, const Host *newest) {
         _cleanup_strv_ char **entries = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ char *entry = NULL;
-
                 if (h->number == 0 || (newest ? h->joins > newest->joins : host_leaves(h)))
                         continue;
-                entry = format("%s=%s", h->name, h->peer_url);
-                strv_append(&entries, entry);
+                strv_appendf(&entries, "%s=%s", h->name, h->peer_url);
         }
         return strv_join(entries, ",");
 }

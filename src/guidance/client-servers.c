@@ -40,9 +40,9 @@ static int describe_problems(const ClientServer *servers, size_t n, bool unliste
         }
 
         json_object_foreach (groups, endpoints, group) {
-                _cleanup_free_ char *hosts = join_hosts(group), *text = format("%s %s %s", hosts, verb, endpoints);
+                _cleanup_free_ char *hosts = join_hosts(group);
 
-                strv_append(ret, text);
+                strv_appendf(ret, "%s %s %s", hosts, verb, endpoints);
         }
         return 0;
 }
@@ -65,10 +65,9 @@ int client_servers_describe_unchecked(const ClientServer *servers, size_t n, cha
                         return -EILSEQ;
 
         json_object_foreach (groups, reason, group) {
-                _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
+                _cleanup_free_ char *hosts = join_hosts(group);
 
-                text = format("whether %s can reach every etcd node (%s)", hosts, reason);
-                strv_append(ret, text);
+                strv_appendf(ret, "whether %s can reach every etcd node (%s)", hosts, reason);
         }
         return 0;
 }

@@ -32,8 +32,7 @@ static int copy_link(const char *from, const char *to) {
 }
 
 static int add_entry(EtcFrame *frame, const char *name) {
-        _cleanup_free_ char *real = format("/etc/%s", name), *optional = format("-/etc/%s", name),
-                            *place = format("%s/%s", frame->path, name);
+        _cleanup_free_ char *real = format("/etc/%s", name), *place = format("%s/%s", frame->path, name);
         struct stat st;
         int r;
 
@@ -48,7 +47,7 @@ static int add_entry(EtcFrame *frame, const char *name) {
         if (r < 0)
                 return -errno;
 
-        strv_append(&frame->binds, optional);
+        strv_appendf(&frame->binds, "-/etc/%s", name);
 
         strv_append(&frame->binds, real);
         return 0;

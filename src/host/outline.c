@@ -27,13 +27,10 @@ static char **plain_paths_in(const char *folder) {
                 return NULL;
 
         STRV_FOREACH (name, names) {
-                _cleanup_free_ char *path = NULL;
-
                 if (**name == '.' || (*name)[strspn(*name, PLAIN_CHARACTERS)] != '\0' || strstr(*name, "dhetcd"))
                         continue;
 
-                path = format("%s/%s", folder, *name);
-                strv_append(&paths, path);
+                strv_appendf(&paths, "%s/%s", folder, *name);
         }
         return TAKE_PTR(paths);
 }

@@ -108,12 +108,9 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
 static char *explain_first_run(const Work *w) {
         _cleanup_strv_ char **reasons = NULL;
 
-        FOREACH_HOST (h, w, HOSTS_NEW) {
-                _cleanup_free_ char *reason = format("%s %s", h->address, h->unready ?: "");
-
+        FOREACH_HOST (h, w, HOSTS_NEW)
                 if (h->unready)
-                        strv_append(&reasons, reason);
-        }
+                        strv_appendf(&reasons, "%s %s", h->address, h->unready ?: "");
         if (reasons)
                 return strv_join(reasons, ", and ");
         return installer_state(w)->may_upgrade ? xstrdup("it may install another version of Deephaven") : NULL;

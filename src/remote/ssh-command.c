@@ -29,10 +29,8 @@ static bool path_is_plain(const char *path) {
 }
 
 static void append_option(char ***argv, const char *name, const char *value) {
-        _cleanup_free_ char *option = format("%s=%s", name, value);
-
         strv_append(argv, "-o");
-        strv_append(argv, option);
+        strv_appendf(argv, "%s=%s", name, value);
 }
 
 static void append_number(char ***argv, const char *name, unsigned value) {
@@ -80,10 +78,8 @@ static void append_identity(char ***argv, const char *file) {
 }
 
 static void append_destination(char ***argv, const char *user, const char *address) {
-        _cleanup_free_ char *destination = format("%s@%s", user, address);
-
         strv_append(argv, "--");
-        strv_append(argv, destination);
+        strv_appendf(argv, "%s@%s", user, address);
 
         strv_append(argv, BRIDGE);
 }

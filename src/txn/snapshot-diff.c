@@ -141,18 +141,16 @@ int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) 
                 r = tree_read("", roots, NULL, &now, reterr);
         while (r >= 0 && tree_next(then, now, at, &a, &b)) {
                 const char *what = tree_is_there(a) && tree_is_there(b) ? tree_difference(a, b) : NULL;
-                _cleanup_free_ char *text = NULL;
 
                 if (!what && tree_is_there(a) == tree_is_there(b))
                         continue;
                 if (++count > (int) SENTENCES_MAX)
                         continue;
-                text = format("%s %s%s", (a ?: b)->path,
-                              what               ? "differs in its "
-                              : tree_is_there(a) ? "no longer exists"
-                                                 : "is new",
-                              what ?: "");
-                strv_append(&differences, text);
+                strv_appendf(&differences, "%s %s%s", (a ?: b)->path,
+                             what               ? "differs in its "
+                             : tree_is_there(a) ? "no longer exists"
+                                                : "is new",
+                             what ?: "");
         }
         if (r < 0)
                 return r;

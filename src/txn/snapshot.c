@@ -200,7 +200,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, Error **
         if (r < 0)
                 return fail(reterr, r, "%s cannot be listed: %s", dir, strerror(-r));
         STRV_FOREACH (name, names) {
-                _cleanup_free_ char *path = format("%s/%s", dir, *name), *item = NULL;
+                _cleanup_free_ char *path = format("%s/%s", dir, *name);
                 _cleanup_(snapshot_info_done) SnapshotInfo info = {};
                 uint64_t sequence;
 
@@ -212,8 +212,8 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, Error **
                 sequence = info.sequence;
                 if (*ret_newest < sequence)
                         *ret_newest = sequence;
-                item = format("%020" PRIu64 "%s", UINT64_MAX - sequence, path); /* so that they sort as they should */
-                strv_append(&list, item);
+                /* The number makes them sort as they should. */
+                strv_appendf(&list, "%020" PRIu64 "%s", UINT64_MAX - sequence, path);
         }
         strv_sort(list);
         STRV_FOREACH (item, list)

@@ -73,11 +73,8 @@ static void make_environment(const struct passwd *user, char ***ret) {
                 { "SHELL", "/bin/sh" },
         };
 
-        for (size_t i = 0; i < ELEMENTSOF(own); i++) {
-                _cleanup_free_ char *assignment = format("%s=%s", own[i][0], own[i][1]);
-
-                strv_append(ret, assignment);
-        }
+        for (size_t i = 0; i < ELEMENTSOF(own); i++)
+                strv_appendf(ret, "%s=%s", own[i][0], own[i][1]);
         for (size_t i = 0; i < ELEMENTSOF(inherited); i++) {
                 const char *found = find_prefixed(before, inherited[i]) ?: find_prefixed(environ, inherited[i]);
 

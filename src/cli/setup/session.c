@@ -291,7 +291,6 @@ static int spawn_ssh(const Login *login, Attempt *a, Session *s, int fd, int mes
                 !login->remedy && !a->as_root ? "-oBatchMode=no" : "-oBatchMode=yes",
                 NULL,
         };
-        _cleanup_free_ char *command = format("sh -c '%s' sh '%s' %s", LOGIN_SCRIPT, ROOT_SCRIPT, a->address);
         _cleanup_strv_ char **argv = strv_copy((char *const *) fixed);
         _cleanup_(ssh_habits_done) SshHabits habits = {};
 
@@ -302,7 +301,7 @@ static int spawn_ssh(const Login *login, Attempt *a, Session *s, int fd, int mes
         append_checking(habits.checking, &argv);
         strv_append(&argv, "--");
         strv_append(&argv, a->destination);
-        strv_append(&argv, command);
+        strv_appendf(&argv, "sh -c '%s' sh '%s' %s", LOGIN_SCRIPT, ROOT_SCRIPT, a->address);
 
         return operator_spawn(who, (const char *const *) argv, fd, messages_fd, &s->pid);
 }

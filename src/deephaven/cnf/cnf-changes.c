@@ -335,7 +335,6 @@ char *cnf_change_describe(const CnfChange *change) {
 
 char *cnf_change_names_join(char *const *names) {
         _cleanup_strv_ char **shown = NULL;
-        _cleanup_free_ char *rest = NULL;
         size_t n = strv_length(names);
 
         if (n <= NAMES_SHOWN)
@@ -343,7 +342,6 @@ char *cnf_change_names_join(char *const *names) {
 
         for (size_t i = 0; i < NAMES_SHOWN; i++)
                 strv_append(&shown, names[i]);
-        rest = format("%zu more", n - NAMES_SHOWN);
-        strv_append(&shown, rest);
+        strv_appendf(&shown, "%zu more", n - NAMES_SHOWN);
         return strv_join_and(shown);
 }

@@ -8,13 +8,10 @@
 #include "txn/snapshot.h"
 
 static void add_difference(char ***list, const char *what, const char *was, const char *is) {
-        _cleanup_free_ char *text = NULL;
-
         if (streq(was, is))
                 return;
 
-        text = format("%s was %s and is now %s", what, *was ? was : "missing", *is ? is : "missing");
-        strv_append(list, text);
+        strv_appendf(list, "%s was %s and is now %s", what, *was ? was : "missing", *is ? is : "missing");
 }
 
 static int add_unit_differences(const Call *c, const SnapshotNote *note, char ***list, Error **reterr) {

@@ -263,11 +263,8 @@ static void add_ignored_settings(HostFacts *facts, const ConfigYaml *yaml) {
         (void) (notify_conf_read(&notify) < 0);
         STRV_FOREACH (line, notify.ignored)
                 strv_append(&all, *line);
-        STRV_FOREACH (line, yaml ? yaml->ignored : NULL) {
-                _cleanup_free_ char *text = format(DH_ETCD_CONFIG ": %s", *line);
-
-                strv_append(&all, text);
-        }
+        STRV_FOREACH (line, yaml ? yaml->ignored : NULL)
+                strv_appendf(&all, DH_ETCD_CONFIG ": %s", *line);
         facts->ignored_settings = pool_texts(&facts->pool, all);
 }
 

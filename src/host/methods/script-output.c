@@ -46,12 +46,9 @@ static int make_answer(const Call *c, const char *unit, char *const *lines, size
         _cleanup_strv_ char **all = NULL;
 
         if (earlier > 0) {
-                _cleanup_free_ char *text =
-                        format("%s%zu earlier line%s only in the journal of %s; see on %s: journalctl -u %s",
-                               earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
-                               earlier == 1 ? " is" : "s are", c->address, c->address, unit);
-
-                strv_append(&all, text);
+                strv_appendf(&all, "%s%zu earlier line%s only in the journal of %s; see on %s: journalctl -u %s",
+                             earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier, earlier == 1 ? " is" : "s are",
+                             c->address, c->address, unit);
         }
 
         STRV_FOREACH (line, lines)

@@ -215,11 +215,8 @@ static int make_room(const Call *c, char *const *nodes, Error **reterr) {
 static char **list_job_units(char *const *nodes) {
         char **units = NULL;
 
-        STRV_FOREACH (node, nodes) {
-                _cleanup_free_ char *unit = format("dhetcd-add@%s.service", *node);
-
-                strv_append(&units, unit);
-        }
+        STRV_FOREACH (node, nodes)
+                strv_appendf(&units, "dhetcd-add@%s.service", *node);
         return units;
 }
 

@@ -109,11 +109,8 @@ static int set_config(const char *text, size_t size, const ConfigYaml *config, T
         char *edited, *saved = NULL;
         int r;
 
-        for (char *url = strtok_r(urls, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved)) {
-                _cleanup_free_ char *entry = format("%s=%s", config->name ?: "default", url);
-
-                strv_append(&entries, entry);
-        }
+        for (char *url = strtok_r(urls, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved))
+                strv_appendf(&entries, "%s=%s", config->name ?: "default", url);
 
         cluster = strv_join(entries, ",");
 

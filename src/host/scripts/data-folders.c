@@ -21,15 +21,14 @@ char *data_folders_describe(void) {
         (void) glob(patterns, GLOB_BRACE, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc && i < FOLDERS_MAX; i++) {
                 const char *path = found.gl_pathv[i];
-                _cleanup_free_ char *word = NULL;
                 struct stat st;
 
                 if (path[strspn(path, PLAIN)] != '\0' || strstr(path, ".dhetcd-") || stat(path, &st) < 0 ||
                     !S_ISDIR(st.st_mode))
                         continue;
 
-                word = format("%u:%u:%o:%s", (unsigned) st.st_uid, (unsigned) st.st_gid, st.st_mode & 07777U, path);
-                strv_append(&words, word);
+                strv_appendf(&words, "%u:%u:%o:%s", (unsigned) st.st_uid, (unsigned) st.st_gid, st.st_mode & 07777U,
+                             path);
         }
 
         list = strv_join(words, " ");

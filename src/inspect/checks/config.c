@@ -136,15 +136,12 @@ static char *list_of_voters(const View *v) {
         _cleanup_strv_ char **entries = NULL;
 
         FOREACH_VIEW_MEMBER (m, v) {
-                _cleanup_free_ char *entry = NULL;
-
                 if (m->learner)
                         continue;
                 if (!m->name || member_never_started(m) || !m->peer_url)
                         return NULL;
 
-                entry = format("%s=%s", m->name, m->peer_url);
-                strv_append(&entries, entry);
+                strv_appendf(&entries, "%s=%s", m->name, m->peer_url);
         }
         if (entries)
                 qsort(entries, strv_length(entries), sizeof(char *), compare_entries);

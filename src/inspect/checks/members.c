@@ -253,16 +253,12 @@ static void advise_backup_of_each(Examiner *e, Finding *f) {
         bool has_majority = false;
 
         FOREACH_VIEW_MEMBER (m, e->view) {
-                _cleanup_free_ char *command = NULL;
-
                 if (m->data == DATA_UNKNOWN || (m->data == DATA_AGREES && has_majority))
                         continue;
 
                 has_majority = has_majority || m->data == DATA_AGREES;
-                command =
-                        format("ETCDCTL_ENDPOINTS=%s %s snapshot save ~/etcd-%s.db", SHELL_QUOTED(m->endpoint ?: "URL"),
-                               DH_ETCDCTL, shell_word(member_label(m), "ADDRESS"));
-                strv_append(&commands, command);
+                strv_appendf(&commands, "ETCDCTL_ENDPOINTS=%s %s snapshot save ~/etcd-%s.db",
+                             SHELL_QUOTED(m->endpoint ?: "URL"), DH_ETCDCTL, shell_word(member_label(m), "ADDRESS"));
         }
 
         line = strv_join(commands, " && ");

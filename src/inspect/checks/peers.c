@@ -69,7 +69,7 @@ static void blocked_paths_done(BlockedPaths *paths) {
 }
 
 static void collect_port(const View *v, const ViewHost *to, uint16_t wanted, BlockedPaths *paths) {
-        _cleanup_free_ char *names = NULL, *text = NULL;
+        _cleanup_free_ char *names = NULL;
         _cleanup_strv_ char **sources = NULL;
 
         FOREACH_VIEW_HOST (from, v)
@@ -95,9 +95,8 @@ static void collect_port(const View *v, const ViewHost *to, uint16_t wanted, Blo
 
         paths->both_ports |= wanted != paths->first_port;
         names = strv_join_and(sources);
-        text = format("port %u from %s", wanted, names);
 
-        strv_append(&paths->others, text);
+        strv_appendf(&paths->others, "port %u from %s", wanted, names);
 }
 
 /* Before a new node has started, the connections to and from it are tried without TLS. A refusal shows only a few

@@ -51,12 +51,9 @@ int settings_announce(Work *w, Error **reterr) {
         warn_of_log_files(w, source);
 
         json_object_foreach ((json_t *) source->facts.config.all_settings, key, value) {
-                _cleanup_free_ char *line = NULL;
-
                 if (config_setting_is_trust(key)) /* each node has its own */
                         continue;
-                line = format("%s %s", key, json_string_value(value) ?: "?");
-                strv_append(&lines, line);
+                strv_appendf(&lines, "%s %s", key, json_string_value(value) ?: "?");
         }
         if (!lines)
                 return 0;

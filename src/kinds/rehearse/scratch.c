@@ -101,11 +101,8 @@ typedef struct Identity {
 static char *list_new_nodes(const Work *w) {
         _cleanup_strv_ char **entries = NULL;
 
-        FOREACH_HOST (node, w, HOSTS_TRIED) {
-                _cleanup_free_ char *entry = format("%s=%s", node->name, node->peer_url);
-
-                strv_append(&entries, entry);
-        }
+        FOREACH_HOST (node, w, HOSTS_TRIED)
+                strv_appendf(&entries, "%s=%s", node->name, node->peer_url);
         return strv_join(entries, ",");
 }
 

@@ -62,7 +62,6 @@ static int refuse_cut_off(const Work *w, const View *v, Error **reterr) {
 /* Appends "NAME, NAME on HOST". */
 static void list_node(Work *w, const View *v, const DeephavenFacts *node, char ***lists, bool *all_certain) {
         _cleanup_(restart_group_done) RestartGroup group = {};
-        _cleanup_free_ char *list = NULL;
 
         if (!restart_group_before_renewal(v, node, &group))
                 return;
@@ -72,8 +71,7 @@ static void list_node(Work *w, const View *v, const DeephavenFacts *node, char *
                            node->host, advise_restart(node, &group));
         *all_certain = *all_certain && !group.doubtful;
 
-        list = format("%s on %s", group.list, node->host);
-        strv_append(lists, list);
+        strv_appendf(lists, "%s on %s", group.list, node->host);
 }
 
 static const char *describe_effect(const View *v, bool expired, bool certain) {
