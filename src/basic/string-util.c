@@ -220,6 +220,10 @@ int address_check(const char *s) {
         return 0;
 }
 
+bool host_name_is_loopback(const char *host) {
+        return streq(host, "localhost") || streq(host, "::1") || strncmp(host, "127.", 4) == 0;
+}
+
 int address_list(char ***ret) {
         _cleanup_strv_ char **list = NULL;
         struct ifaddrs *all;

@@ -85,6 +85,7 @@ const char *text_short(char ret[static SHORT_SIZE], const char *s);
 /* An IPv4 or IPv6 address in its one canonical spelling (RFC 5952): refuses leading zeros, zone ids, spaces and
  * names with -EINVAL; -EADDRNOTAVAIL for 0.0.0.0, ::, loopback and multicast, which can be no host's. */
 int address_check(const char *s) _must_check_;
+bool host_name_is_loopback(const char *host);
 
 /* List the addresses of this machine's interfaces, loopback included, and check whether an address is among them (> 0
  * if so, 0 if not). */

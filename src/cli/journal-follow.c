@@ -6,6 +6,7 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "systemd/journal.h"
 
 struct JournalFollow {
         sd_journal *journal;
@@ -21,18 +22,8 @@ JournalFollow *journal_follow_free(JournalFollow *f) {
         return NULL;
 }
 
-/* A copy of a field's value, NULL where the entry has none. */
-static char *get_field(sd_journal *j, const char *name) {
-        size_t prefix = strlen(name) + 1, size;
-        const void *data;
-
-        if (sd_journal_get_data(j, name, &data, &size) < 0 || size < prefix)
-                return NULL;
-        return xstrndup((const char *) data + prefix, size - prefix);
-}
-
 static uint64_t get_number(sd_journal *j, const char *name, uint64_t otherwise) {
-        _cleanup_free_ char *text = get_field(j, name);
+        _cleanup_free_ char *text = journal_get_field(j, name);
 
         return text ? strtoull(text, NULL, 10) : otherwise;
 }
@@ -49,7 +40,7 @@ static void hand_over(JournalFollow *f) {
         JournalLine line;
 
         for (size_t i = 0; i < _FIELD_MAX; i++)
-                found[i] = get_field(f->journal, fields[i]);
+                found[i] = journal_get_field(f->journal, fields[i]);
         line = (JournalLine){
                 .priority = (int) get_number(f->journal, "PRIORITY", 6),
                 .of_systemd = get_number(f->journal, "_PID", 0) == 1,

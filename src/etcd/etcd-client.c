@@ -147,9 +147,12 @@ int etcd_malformed(const char *endpoint, const char *method, const char *what, E
         return fail(reterr, -EPROTO, "%s at %s: the answer has %s", grpc_method_name(method), endpoint, what);
 }
 
+bool etcd_error_is_silence(int error) {
+        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ETIMEDOUT;
+}
+
 bool etcd_error_is_transient(int error) {
-        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ECONNRESET ||
-               error == -ETIMEDOUT || error == -EHOSTDOWN;
+        return etcd_error_is_silence(error) || error == -ECONNRESET || error == -EHOSTDOWN;
 }
 
 const char *etcd_id_to_text(char ret[static ID_TEXT_SIZE], uint64_t id) {

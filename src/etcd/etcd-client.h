@@ -214,6 +214,7 @@ int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, Error 
 
 /* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool etcd_error_is_transient(int error);
+bool etcd_error_is_silence(int error); /* those of them that mean that nothing has answered */
 
 /* A member's or a cluster's ID in hexadecimal, and NULL for 0. ID_TEXT() is valid until its block ends. */
 #define ID_TEXT_SIZE 17U

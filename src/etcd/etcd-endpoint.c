@@ -152,10 +152,6 @@ static int answers_as(EtcdClient *c, const char *url, uint64_t id, uint64_t dead
         return fail(reterr, -EHOSTUNREACH, "%s: member %" PRIx64 " answers at this URL, not %" PRIx64, url, other, id);
 }
 
-static bool is_silence(int error) {
-        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ETIMEDOUT;
-}
-
 /* Each URL gets its share of the time, and as much is left for the call itself. */
 static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **reterr) {
         _cleanup_free_ Error *all = NULL;
@@ -176,7 +172,7 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **re
                 }
                 if (r == -ECANCELED)
                         return fail_with(reterr, r, why);
-                if (result == 0 || is_silence(result))
+                if (result == 0 || etcd_error_is_silence(result))
                         result = r;
                 (void) fail(&all, r, "%s%s%s", all, all ? "; " : "", CAUSE(why, r));
         }

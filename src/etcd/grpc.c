@@ -12,9 +12,7 @@
 #define TIMEOUT_MSEC_MAX 99999999U /* the header takes eight digits */
 
 const char *grpc_method_name(const char *method) {
-        const char *slash = strrchr(method, '/');
-
-        return slash ? slash + 1 : method;
+        return basename(method);
 }
 
 static void free_headers(struct curl_slist *list) {

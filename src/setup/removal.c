@@ -84,14 +84,14 @@ int removal_check_idle(Error **reterr) {
         return check_no_schedule(reterr);
 }
 
-static int list_backup_directory(void) {
+static void list_backup_directory(void) {
         _cleanup_(stored_backups_done) StoredBackups backups = {};
         _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
         _cleanup_free_ char *real = NULL;
         size_t n = 0;
 
         if (!config->backup_directory)
-                return 0;
+                return;
 
         backup_store_list(BACKUP_STORE(config), &backups);
 
@@ -103,7 +103,6 @@ static int list_backup_directory(void) {
         }
         if (n > 0)
                 printf("%s (backups: %zu)\n", config->backup_directory, n);
-        return 0;
 }
 
 int removal_list_copies(void) {
@@ -114,6 +113,6 @@ int removal_list_copies(void) {
         FOREACH_ITEM (folder, &facts, set_aside)
                 printf("%s (set aside by job %s)\n", folder->path, folder->job);
 
-        RET_GATHER(r, list_backup_directory());
+        list_backup_directory();
         return r >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

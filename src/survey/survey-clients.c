@@ -79,10 +79,6 @@ static bool is_answer_of_etcd(int error) {
         return error == -EACCES || error == -EOPNOTSUPP || error == -EHOSTDOWN;
 }
 
-static bool is_silence(int error) {
-        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ETIMEDOUT;
-}
-
 /* A scratch cluster has no passwords, so it is asked as a learner is. If it serves on another port than the endpoint's,
  * a firewall before that port says nothing of the real one. */
 static void try_scratch_endpoint(Try *try) {
@@ -92,7 +88,7 @@ static void try_scratch_endpoint(Try *try) {
         try->error = etcd_status(try->client, try->scratch_url, SURVEY_TRY_USEC, &status, &try->why);
         if (try->error >= 0 && status.leader == 0)
                 try->error = fail(&try->why, -EHOSTDOWN, "the new nodes do not form a cluster: it has no leader");
-        if (is_silence(try->error) && try->may_be_closed) {
+        if (etcd_error_is_silence(try->error) && try->may_be_closed) {
                 try->client = etcd_client_free(try->client);
                 try->error = 0;
         }
@@ -291,7 +287,7 @@ static void describe_folder(const Folder *folder, const SurveyFolders *input, Su
                         .url = pool_text(&answer->pool, try->url),
                         .error = error_line(answer, try->error, try->why),
                         .skipped = !try->client,
-                        .silent = is_silence(try->error),
+                        .silent = etcd_error_is_silence(try->error),
                         .cluster_id = pool_strdup(&answer->pool, ID_TEXT(try->cluster_id)),
                         .member_id = pool_strdup(&answer->pool, ID_TEXT(try->member_id)),
                         .identity_error = error_line(answer, try->identity_error, try->why),

@@ -6,7 +6,6 @@
 #include <jansson.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
-#include <systemd/sd-journal.h>
 #include <unistd.h>
 
 #include "basic/fs.h"
@@ -16,6 +15,15 @@
 #define TOTAL_SIZE_MAX (128U * 1024U)
 #define TEST_TIMEOUT USEC_PER_SEC
 #define TEST_PAUSE_USEC 20000U
+
+char *journal_get_field(sd_journal *j, const char *name) {
+        size_t size, skipped = strlen(name) + 1;
+        const void *data;
+
+        if (sd_journal_get_data(j, name, &data, &size) < 0 || size < skipped)
+                return NULL;
+        return xstrndup((const char *) data + skipped, size - skipped);
+}
 
 static int append_message(sd_journal *j, char ***lines) {
         _cleanup_free_ char *line = NULL;

@@ -7,8 +7,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <systemd/sd-journal.h>
 
 #include "basic/cleanup.h"
+
+/* Returns an unaltered copy of a field of the current entry, or NULL. */
+char *journal_get_field(sd_journal *j, const char *name);
 
 /* What the processes of a unit printed, in all of its runs. *ret_earlier: so many lines are left out, counted up to
  * JOURNAL_EARLIER_MAX. */

@@ -4,10 +4,10 @@
 
 #include <assert.h>
 #include <signal.h>
-#include <systemd/sd-journal.h>
 #include <time.h>
 
 #include "basic/string-util.h"
+#include "journal.h"
 
 #define SPAWN_FAILED_ID "641257651c1b4ec9a8624d7a40a9e1e7" /* "Failed at step USER spawning …" */
 #define JOURNAL_WAIT_USEC USEC_PER_SEC
@@ -119,20 +119,10 @@ static bool runs_our_program(const char *unit) {
         return false;
 }
 
-/* Returns a copy of a field of the current entry, or NULL. */
-static char *read_entry_field(sd_journal *j, const char *name) {
-        size_t size, skipped = strlen(name) + 1;
-        const void *data;
-
-        if (sd_journal_get_data(j, name, &data, &size) < 0 || size < skipped)
-                return NULL;
-        return xstrndup((const char *) data + skipped, size - skipped);
-}
-
 static Rank rank_entry(sd_journal *j, const char *unit) {
-        _cleanup_free_ char *subject = read_entry_field(j, "UNIT"), *pid = read_entry_field(j, "_PID"),
-                            *id = read_entry_field(j, "MESSAGE_ID"), *priority = read_entry_field(j, "PRIORITY"),
-                            *transport = read_entry_field(j, "_TRANSPORT");
+        _cleanup_free_ char *subject = journal_get_field(j, "UNIT"), *pid = journal_get_field(j, "_PID"),
+                            *id = journal_get_field(j, "MESSAGE_ID"), *priority = journal_get_field(j, "PRIORITY"),
+                            *transport = journal_get_field(j, "_TRANSPORT");
 
         /* With syslog, dh_users would get past the redirection of its output. */
         if (!streq(subject, unit))
@@ -187,7 +177,7 @@ static Rank find_best_line(const char *unit, uint64_t since, char **line) {
 
                 best = rank;
                 free(*line);
-                *line = read_entry_field(j, "MESSAGE");
+                *line = journal_get_field(j, "MESSAGE");
         }
         return best;
 }

@@ -31,21 +31,15 @@ const PackageNode *package_tls_find(const PackageTls *t, const char *address) {
         return NULL;
 }
 
-static const char *last_component(const char *path) {
-        const char *slash = strrchr(path, '/');
-
-        return slash ? slash + 1 : path;
-}
-
 const char *package_client_file(const PackageEntry *e) {
-        return strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) == 0 ? last_component(e->path) : NULL;
+        return strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) == 0 ? basename(e->path) : NULL;
 }
 
 /* package_check_entry() has made sure that ".." only leads a target, and stays inside the package. */
 static PackageEntry *link_target(const PackageArchive *p, const PackageEntry *link) {
         const char *target = archive_entry_symlink(link->metadata);
         char path[PATH_MAX];
-        size_t n = (size_t) (last_component(link->path) - link->path);
+        size_t n = (size_t) (basename(link->path) - link->path);
 
         if (!target || *target == '/' || n + strlen(target) >= sizeof(path))
                 return NULL;
@@ -98,7 +92,7 @@ static PackageEntry *locate(const PackageArchive *p, const PackageEntry *config,
                 const PackageEntry *e = p->entries + i;
                 size_t near = common_directories(e->path, config->path);
 
-                if (package_client_file(e) || !streq(last_component(e->path), last_component(path)) || near < nearest)
+                if (package_client_file(e) || !streq(basename(e->path), basename(path)) || near < nearest)
                         continue;
                 best = near > nearest ? e : NULL;
                 nearest = near;

@@ -216,15 +216,6 @@ static int take_origin(const OldNote *origin, const EntryMark *mark, HistoryEntr
         return 0;
 }
 
-static bool has_members(const HistoryEntry *e, char *const *members) {
-        _cleanup_strv_ char **present = entry_members(e);
-
-        STRV_FOREACH (address, members)
-                if (!strv_contains(present, *address))
-                        return false;
-        return strv_length(present) == strv_length(members);
-}
-
 static int append_job(const Import *im, const OldJob *job, const char *initial_cluster, const char *cluster_id,
                       History *h, Error **reterr) {
         const JobKind *kind = job_kind_from_string(job->order.kind);
@@ -262,7 +253,7 @@ static int append_job(const Import *im, const OldJob *job, const char *initial_c
                 if (r < 0)
                         return r;
         }
-        if (streq(e.job, im->renewal.job) && has_members(&e, im->renewal.members))
+        if (streq(e.job, im->renewal.job) && entry_has_members(&e, im->renewal.members))
                 e.unfinished = &renewal;
 
         entry_end(&e, h);

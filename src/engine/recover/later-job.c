@@ -101,12 +101,9 @@ static int advise_removal(const Work *w, const Error *why, const HistoryEntry *l
 }
 
 static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {
-        _cleanup_strv_ char **of_a = entry_members(a), **of_b = entry_members(b);
+        _cleanup_strv_ char **of_a = entry_members(a);
 
-        STRV_FOREACH (address, of_a)
-                if (!strv_contains(of_b, *address))
-                        return false;
-        return strv_length(of_a) == strv_length(of_b);
+        return entry_has_members(b, of_a);
 }
 
 int later_job_refuse(const Work *w, Error **reterr) {

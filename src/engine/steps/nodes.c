@@ -7,10 +7,6 @@
 #include "deephaven/clients/membership.h"
 #include "disk/history/history.h"
 
-static bool is_loopback(const char *host) {
-        return streq(host, "localhost") || streq(host, "::1") || strncmp(host, "127.", 4) == 0;
-}
-
 void node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
         size_t n = strv_length(node->names);
         char **names = pool_calloc(&m->pool, n + 2, sizeof(char *));
@@ -22,7 +18,7 @@ void node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
 }
 
 static void add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
-        if (!name || !*name || is_loopback(name) || strv_contains(node->names, name))
+        if (!name || !*name || host_name_is_loopback(name) || strv_contains(node->names, name))
                 return;
 
         node_add_name(m, node, name);
@@ -78,7 +74,7 @@ static void add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
                 char host[HOST_MAX];
                 uint16_t port;
 
-                if (host_from_url(*url, host, &port) < 0 || is_loopback(host))
+                if (host_from_url(*url, host, &port) < 0 || host_name_is_loopback(host))
                         continue;
 
                 add_name(m, node, host);

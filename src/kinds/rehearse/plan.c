@@ -115,10 +115,6 @@ static const Examination examination = {
         .conclude = try_members,
 };
 
-static int examine_cluster(Work *w, Error **reterr) {
-        return examine_apply(w, reterr);
-}
-
 /* With the installer, these are the checks of the first step of "grow". */
 static int examine_all(Work *w, Error **reterr) {
         int r;
@@ -130,7 +126,7 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = install_examine_before(w, examine_cluster, reterr);
+        r = install_examine_before(w, examine_apply, reterr);
         if (r < 0)
                 return r;
 

@@ -17,10 +17,6 @@
 
 /* ---- the client port ---- */
 
-static bool is_loopback(const char *host) {
-        return streq(host, "localhost") || streq(host, "::1") || strncmp(host, "127.", 4) == 0;
-}
-
 /* A load balancer, or a name that this host cannot resolve, may lead anywhere. */
 static bool leads_to_member(const View *v, const ViewHost *h, const char *url) {
         char host[HOST_MAX], address[ADDRESS_MAX];
@@ -28,7 +24,7 @@ static bool leads_to_member(const View *v, const ViewHost *h, const char *url) {
 
         if (host_from_url(url, host, &port) < 0)
                 return false;
-        if (is_loopback(host))
+        if (host_name_is_loopback(host))
                 return view_member_at(v, h->address);
 
         return name_has_one_address(host, address) && view_member_at(v, address);
