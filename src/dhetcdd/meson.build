@@ -6,7 +6,6 @@ dhetcdd_sources = files(
   'account-headline.c',
   'dhetcdd.c',
   'history-list.c',
-  'account-rehearsal.c',
   'account-steps.c',
   'job-account.c',
   'job-policy.c',

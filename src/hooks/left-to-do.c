@@ -8,12 +8,12 @@
 #include "engine/aftermath.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/ending/former-access.h"
-#include "engine/ending/former-timers.h"
 #include "engine/notes.h"
 #include "engine/outline.h"
 #include "engine/preview.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
+#include "inspect/unattended.h"
 #include "services/restarts.h"
 #include "site/job-site.h"
 #include "site/old-node.h"
@@ -35,6 +35,37 @@ static void add_differences(Work *w, Tasks *tasks) {
                                  "those that they need: %s",
                                  extra),
                           NULL);
+}
+
+/* Adds a task if the backup or doctor timer has left the cluster with a member. The job enables nothing itself, because
+ * another host may lack an ssh key or the settings for notifications. */
+static void former_timers_add_task(Work *w, Tasks *left) {
+        const Host *member = NULL;
+        TimerCensus census = {};
+        const char *timers;
+
+        if (txn_is_back(w->transaction) || (!w->request->kind->removes && !w->request->kind->leaves_out))
+                return;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+
+                if (h->reach == REACH_SILENT || host_examine(h->client, CALL_TIMEOUT, &facts, NULL) < 0)
+                        continue;
+
+                timer_census_add(&census, &facts, host_leaves(h));
+                if (host_votes(h) && !host_leaves(h) && (!member || h->this_host))
+                        member = h;
+        }
+
+        timers = timer_census_lost(&census);
+        if (!timers || !member)
+                return;
+
+        tasks_add_on(left, member->address, "timers",
+                     xstrdup("Enable the timers that have left the cluster with a member. Choose a host that reaches "
+                             "the others by ssh, and can send notifications"),
+                     format("systemctl enable --now %s", timers));
 }
 
 /* This also revokes the ssh key of a member that the job has removed. */

@@ -4,10 +4,11 @@
 
 #include <inttypes.h>
 
-#include "alarm.h"
 #include "basic/advice.h"
+#include "basic/error.h"
 #include "cluster.h"
 #include "engine/gather.h"
+#include "inspect/alarm-text.h"
 
 bool quorum_peer_answers(Work *w, const char *peer_url) {
         return inspect_peer_answers(INSPECTOR(w), peer_url);
@@ -105,6 +106,35 @@ static void log_outage(Work *w, const View *v) {
         if (w->transaction && txn_stuck_since(w->transaction) == 0)
                 work_event(w, EVENT_SERVICES_DOWN, LOG_ERR, NULL, "Deephaven's etcd is down: %zu of %zu members answer",
                            view_voters_alive(v), view_voters(v));
+}
+
+static const char *address_in_plan(uint64_t member_id, const void *userdata) {
+        const Work *w = userdata;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->member_id == member_id)
+                        return h->address;
+        return NULL;
+}
+
+/* Explains the cluster's active alarms. Returns 1 if there are any, 0 if not, or an error of etcd-client.h. */
+static int alarms_find(Work *w, Error **ret, Error **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus s = {};
+        EtcdAlarms alarms;
+        Host *leader;
+        int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        if (r < 0 || alarms.n_items == 0)
+                return r;
+        r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &s, reterr);
+        if (r < 0)
+                return r;
+        *ret = alarms_explain(&alarms, s.revision, address_in_plan, w);
+        return 1;
 }
 
 Error *quorum_advice(Work *w) {

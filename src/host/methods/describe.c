@@ -20,10 +20,12 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "basic/tcp-table.h"
 #include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/vendor-scripts.h"
+#include "deephaven/yaml/config-settings.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "describe.h"
 #include "disk/data-directory.h"
@@ -38,15 +40,12 @@
 #include "disk/wal-head.h"
 #include "host/after-undo.h"
 #include "host/barriers.h"
+#include "host/boot-mounts.h"
 #include "host/clients/client-folder.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
-#include "host/listeners.h"
 #include "host/member-ready.h"
-#include "host/next-boot.h"
-#include "host/outline.h"
 #include "host/plain-start.h"
-#include "host/restart-obstacle.h"
 #include "host/settings.h"
 #include "systemd/stopped-member.h"
 #include "systemd/system-versions.h"
@@ -55,6 +54,10 @@
 #include "systemd/unit-state.h"
 
 #define DIRECTORIES_MAX 256U
+#define LISTENERS_MAX 1024U
+#define NAMES_MAX 256U
+#define ENTRIES_MAX 2048U
+#define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
 /* ---- the machine ---- */
 
@@ -545,6 +548,35 @@ static int64_t usec_since(uint64_t monotonic_usec) {
         return (int64_t) ((uint64_t) now.tv_sec * USEC_PER_SEC + (uint64_t) now.tv_nsec / 1000 - monotonic_usec);
 }
 
+/* etcd handles SIGTERM, and so does a wrapper that passes the signal on. */
+static bool lacks_sigterm_handler(uint32_t pid) {
+        _cleanup_free_ char *path = format("/proc/%u/status", (unsigned) pid);
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
+        unsigned long long caught;
+        char line[256];
+
+        while (f && fgets(line, sizeof(line), f))
+                if (sscanf(line, "SigCgt: %llx", &caught) == 1)
+                        return !(caught & 1ULL << (SIGTERM - 1));
+        return false;
+}
+
+/* Returns the setting of dh-etcd.service that prevents a job from stopping and starting etcd, or NULL. */
+static const char *restart_obstacle_find(const UnitState *unit) {
+        if (unit->refuses_stop)
+                return "RefuseManualStop=yes";
+        if (unit->refuses_start)
+                return "RefuseManualStart=yes";
+        if (unit->has_stop_command)
+                return NULL;
+        if (streq(unit->kill_mode, "none"))
+                return "KillMode=none";
+        if (streq(unit->kill_mode, "process") && streq(unit->active_state, "active") &&
+            lacks_sigterm_handler(unit->main_pid))
+                return "KillMode=process, which stops only the wrapper around etcd";
+        return NULL;
+}
+
 static void add_unit(HostFacts *facts, const UnitState *u) {
         facts->unit.load_state = pool_text(&facts->pool, u->load_state);
         facts->unit.active_state = pool_text(&facts->pool, u->active_state);
@@ -613,6 +645,130 @@ static const char *find_firewall(sd_bus *bus) {
                 if (strncmp(strsep(&rest, "\n"), UFW_ENABLED, strlen(UFW_ENABLED)) == 0)
                         return FIREWALL_UFW;
         return NULL;
+}
+
+typedef struct Listeners {
+        json_t *ports;
+        char **urls;
+} Listeners;
+
+static void add_listener(const TcpEntry *entry, void *userdata) {
+        static const uint16_t of_etcd[] = { DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT, SCRATCH_CLIENT_PORTS };
+        _cleanup_free_ char *url = NULL;
+        uint16_t port = entry->local_port;
+        Listeners *found = userdata;
+
+        if (entry->state != TCP_LISTEN)
+                return;
+
+        for (size_t i = 0; i < ELEMENTSOF(of_etcd); i++)
+                if (port == of_etcd[i] && !host_facts_listens(&(HostFacts){ .listening = found->ports }, port))
+                        (void) json_array_append_new(found->ports, json_integer(port));
+
+        url = address_url(entry->local, port);
+        if (strv_length(found->urls) < LISTENERS_MAX)
+                strv_append_once(&found->urls, url);
+}
+
+/* Sets the facts `listening` and `listeners` from this host's open TCP ports. */
+static void listeners_add_facts(HostFacts *facts) {
+        Listeners found = { .ports = json_array() };
+
+        (void) tcp_table_walk(add_listener, &found);
+        facts->listening = pool_take_json(&facts->pool, found.ports);
+        facts->listeners = pool_texts(&facts->pool, found.urls);
+        strv_free(found.urls);
+}
+
+/* What works on this host now, and would not work after its next boot. */
+
+/* These are the units of the distributions' packages and of the snap. A site may have made one an alias of dh-etcd. */
+static void add_other_etcd(sd_bus *bus, HostFacts *facts) {
+        static const char *const units[] = { "etcd.service", "snap.etcd.etcd.service" };
+
+        for (size_t i = 0; i < ELEMENTSOF(units); i++) {
+                _cleanup_(unit_state_done) UnitState other = {};
+                _cleanup_free_ char *id = NULL;
+
+                if (unit_read_state(bus, units[i], &other, NULL) < 0 || !streq(other.unit_file_state, "enabled"))
+                        continue;
+
+                id = unit_read_property(bus, units[i], "Id");
+                if (!id || streq(id, DH_ETCD_UNIT))
+                        continue;
+
+                facts->other_etcd.unit = units[i];
+                facts->other_etcd.running = streq(other.active_state, "active");
+                return;
+        }
+}
+
+static bool is_disabled(sd_bus *bus, const char *unit) {
+        _cleanup_(unit_state_done) UnitState state = {};
+
+        if (unit_read_state(bus, unit, &state, NULL) < 0)
+                return false;
+        return streq(state.unit_file_state, "disabled") || streq(state.unit_file_state, "masked");
+}
+
+/* Fills in other_etcd and next_boot. The data directory must be in `facts` already. */
+static void next_boot_add_facts(sd_bus *bus, HostFacts *facts) {
+        add_other_etcd(bus, facts);
+        boot_mounts_add_facts(bus, facts);
+        facts->next_boot.no_recovery = is_disabled(bus, "dhetcd-recover.service");
+}
+
+/* The folders belong to other accounts, whose links are not followed. */
+static char **plain_paths_in(const char *folder) {
+        _cleanup_strv_ char **names = NULL, **paths = NULL;
+        _cleanup_free_ char *real = NULL;
+        _cleanup_close_ int fd = -EBADF;
+
+        if (untrusted_path_resolve(folder, &real, NULL) < 0)
+                return NULL;
+
+        fd = untrusted_path_open(real);
+        if (fd < 0 || list_directory(fd, NAMES_MAX, &names) < 0)
+                return NULL;
+
+        STRV_FOREACH (name, names) {
+                if (**name == '.' || (*name)[strspn(*name, PLAIN_CHARACTERS)] != '\0' || strstr(*name, "dhetcd"))
+                        continue;
+
+                strv_appendf(&paths, "%s/%s", folder, *name);
+        }
+        return TAKE_PTR(paths);
+}
+
+static void add_outline_paths(json_t *outline, char *const *paths) {
+        STRV_FOREACH (path, paths)
+                if (json_object_size(outline) < ENTRIES_MAX)
+                        (void) json_object_set_new(outline, *path, json_string(""));
+}
+
+/* Returns HostFacts.outline of this host, without what cannot be read. */
+static json_t *host_outline(void) {
+        static const char *const folders[] = { "/etc/systemd/system/" DH_ETCD_UNIT ".d", (DH_ETCD_LATEST),
+                                               (DH_CLIENT_DIR) };
+        _cleanup_free_ char *text = NULL;
+        json_t *outline = NULL;
+        size_t size;
+
+        if (untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, NULL) < 0 ||
+            config_own_settings_read(text, size, &outline) < 0)
+                outline = json_object();
+
+        for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
+                _cleanup_strv_ char **paths = plain_paths_in(folders[i]);
+
+                add_outline_paths(outline, paths);
+                STRV_FOREACH (path, paths) {
+                        _cleanup_strv_ char **below = plain_paths_in(*path);
+
+                        add_outline_paths(outline, below);
+                }
+        }
+        return outline;
 }
 
 int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
