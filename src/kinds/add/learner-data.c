@@ -9,8 +9,6 @@
  *
  * Changes of users, roles and leases have no revision of that kind, so learner-database.c compares them. */
 
-#include "learner-data.h"
-
 #include <inttypes.h>
 
 #include "basic/advice.h"
@@ -19,7 +17,6 @@
 #include "engine/cluster/cluster.h"
 #include "engine/retry.h"
 #include "inspect/hazards.h"
-#include "learner-database.h"
 #include "learner.h"
 
 typedef struct Probe {

@@ -7,7 +7,7 @@
  * are newer than those of the round before. A lease is granted once and revoked once, so it can appear to differ in
  * two rounds at most. */
 
-#include "learner-database.h"
+#include "learner.h"
 
 #include <inttypes.h>
 

@@ -4,8 +4,6 @@
  * include its start, at which the host is busy. So a learner that seems slow is compared with the members while all of
  * them store the same few entries. */
 
-#include "learner-speed.h"
-
 #include <inttypes.h>
 
 #include "learner.h"

@@ -12,7 +12,6 @@
 #include "engine/steps/gate.h"
 #include "engine/work.h"
 #include "inspect/hazards.h"
-#include "learner-speed.h"
 #include "learner.h"
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
