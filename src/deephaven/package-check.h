@@ -6,6 +6,7 @@
 #include "package-archive.h"
 
 #define PACKAGE_TOP "dh-etcd"
+#define PACKAGE_CLIENT_PREFIX PACKAGE_TOP "/client/"
 
 /* Checks one entry as it was read and returns its canonical path. */
 int package_check_entry(struct archive_entry *metadata, char **ret_path, Error **reterr) _must_check_;

@@ -19,7 +19,6 @@
 
 /* ---- passwords ---- */
 
-#define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define PASSWORD_SIZE_MAX 4096U
 
 /* Reads the password of a user: 1, or 0 where there is none. `buffer` is one byte larger than any password may be.
@@ -65,9 +64,9 @@ static int merge_password(PackageEntry *e, int client_fd, Error **reterr) {
         size_t size = 0;
         int r;
 
-        if (strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) != 0)
+        if (strncmp(e->path, PACKAGE_CLIENT_PREFIX, strlen(PACKAGE_CLIENT_PREFIX)) != 0)
                 return 0;
-        name = e->path + strlen(CLIENT_PREFIX);
+        name = e->path + strlen(PACKAGE_CLIENT_PREFIX);
         slash = strchr(name, '/');
         if (!streq(slash, "/password"))
                 return 0;

@@ -12,7 +12,6 @@
 #include "package-archive.h"
 #include "package-check.h"
 
-#define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define LIST_MAX 20U /* more would say no more */
 
 static void add_problem(char ***list, const char *path, const char *what) {
@@ -57,9 +56,9 @@ static const char *difference(const Clients *c, const char *name, const PackageE
 
 /* USER/FILE, or NULL where the entry is not one that counts. */
 static const char *client_file(const PackageEntry *e) {
-        const char *name = e->path + strlen(CLIENT_PREFIX), *slash;
+        const char *name = e->path + strlen(PACKAGE_CLIENT_PREFIX), *slash;
 
-        if (!package_entry_is_file(e) || strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) != 0)
+        if (!package_entry_is_file(e) || strncmp(e->path, PACKAGE_CLIENT_PREFIX, strlen(PACKAGE_CLIENT_PREFIX)) != 0)
                 return NULL;
         slash = strchr(name, '/');
         if (!slash || strrchr(name, '/')[1] == '.')

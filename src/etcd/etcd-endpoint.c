@@ -2,6 +2,7 @@
 
 /* The URLs of a member: which there are, and which of them answers as this member. */
 
+#include "basic/names.h"
 #include "etcd-internal.h"
 
 #include <arpa/inet.h>
@@ -11,7 +12,6 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 
-#define CLIENT_PORT 2379
 #define SERVER_ID "\netcd_server_id{server_id=\""
 
 /* ---- which there are ---- */
@@ -39,7 +39,7 @@ static void append_peer_host(char ***urls, const EtcdMember *m) {
 
         if (host_from_url(m->peer_urls[0], host, &port) < 0)
                 return;
-        url = address_url(host, CLIENT_PORT);
+        url = address_url(host, DH_ETCD_CLIENT_PORT);
         strv_append_once(urls, url);
 }
 

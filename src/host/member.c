@@ -17,7 +17,6 @@
 
 #define UNIT_DIR "/etc/systemd/system"
 #define LINES_MAX 8U
-#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 #define UNDO_PATIENCE (10 * USEC_PER_SEC) /* without a quorum etcd is never ready: it is enough that it has begun */
 #define DEPENDENTS_PATIENCE (3 * USEC_PER_SEC) /* for all of them; systemd goes on starting them afterwards */
 #define QUEUE_TIMEOUT (250 * USEC_PER_MSEC)

@@ -18,6 +18,8 @@
 #include "protocol/host-requests.h"
 #include "protocol/roster.h"
 
+#define RELOAD_TIMEOUT (120 * USEC_PER_SEC) /* for a daemon-reload */
+
 #define METHOD_UNIT "dhetcd-host-%s-%s-%s.service" /* job, step, method */
 
 typedef struct Call {

@@ -14,7 +14,6 @@
 
 #define DROP_IN START_BLOCK_FOLDER "/dhetcd-mounts.conf"
 #define DROP_IN_SIZE_MAX 65536U
-#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 
 /* The drop-in lists mount points instead of the data directory. Otherwise systemd would also mount a disk with "noauto"
  * that is not in use, and hide the data. */

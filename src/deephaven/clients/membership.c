@@ -5,10 +5,10 @@
 #include <netdb.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "endpoints.h"
 
 #define NODES_MAX 128U
-#define CLIENT_PORT 2379
 
 void membership_done(Membership *m) {
         for (size_t i = 0; i < m->n_nodes; i++) {
@@ -41,7 +41,7 @@ static int add_node(Membership *m, const NodeRecord *node, bool left, Error **re
                 if (r < 0)
                         return fail(reterr, r, "'%s' is not a valid client URL", SHORT(url));
         } else
-                n->url = address_url(address, CLIENT_PORT);
+                n->url = address_url(address, DH_ETCD_CLIENT_PORT);
         return member_tls_parse(node->tls, &n->tls, reterr);
 }
 
@@ -161,7 +161,7 @@ static bool is_gone(const char *url, const void *userdata) {
         if (find_node(removal->membership, url, /* left= */ true))
                 return true;
         return removal->renew && address_from_url(url, address, &port) >= 0 && address_check(address) >= 0 &&
-               port == CLIENT_PORT;
+               port == DH_ETCD_CLIENT_PORT;
 }
 
 char *membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator) {

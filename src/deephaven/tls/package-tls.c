@@ -8,7 +8,6 @@
 #include "deephaven/package-check.h"
 #include "deephaven/package-config.h"
 
-#define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define LINKS_MAX 8U
 #define NODES_MAX 64U
 
@@ -32,7 +31,7 @@ const PackageNode *package_tls_find(const PackageTls *t, const char *address) {
 }
 
 const char *package_client_file(const PackageEntry *e) {
-        return strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) == 0 ? basename(e->path) : NULL;
+        return strncmp(e->path, PACKAGE_CLIENT_PREFIX, strlen(PACKAGE_CLIENT_PREFIX)) == 0 ? basename(e->path) : NULL;
 }
 
 /* package_check_entry() has made sure that ".." only leads a target, and stays inside the package. */

@@ -26,8 +26,6 @@
 #include "host/stop-calls.h"
 #include "kinds/kinds.h"
 
-#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
-
 /* etcd must not run, nor be listed as failed, where it did not run before; nor run while its data is moved. */
 static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};

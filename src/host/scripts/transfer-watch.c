@@ -16,7 +16,6 @@
 #define DROP_IN_FOLDER "/run/systemd/system/" DH_ETCD_UNIT ".d"
 #define ORDINARY_START_USEC (10 * USEC_PER_SEC)
 #define EMPTY_DATABASE_MAX (256U * 1024U)
-#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 #define INTERVAL (500 * USEC_PER_MSEC)
 
 /* ---- systemd's own timeout ---- */
