@@ -7,7 +7,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "cleanup.h"
 #include "string-util.h"
 
 int time_of_day_after(const char *text, uint64_t from, uint64_t *ret) {

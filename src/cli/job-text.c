@@ -4,7 +4,6 @@
 
 #include "basic/string-util.h"
 #include "cli.h"
-#include "table.h"
 
 #define BRIEF_LINES 3U /* of a program's output */
 

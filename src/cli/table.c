@@ -2,7 +2,6 @@
 
 #include "table.h"
 
-#include <inttypes.h>
 #include <sys/ioctl.h>
 
 #include "basic/string-util.h"

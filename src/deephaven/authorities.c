@@ -11,7 +11,6 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "basic/certificates.h"

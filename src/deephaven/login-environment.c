@@ -12,7 +12,6 @@
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 

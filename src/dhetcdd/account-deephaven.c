@@ -2,7 +2,6 @@
 
 #include "account-deephaven.h"
 
-#include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/cnf/cnf-changes.h"
 #include "basic/time-of-day.h"

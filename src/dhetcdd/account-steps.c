@@ -2,7 +2,6 @@
 
 #include "account-steps.h"
 
-#include "basic/string-util.h"
 #include "guidance/job-outcome.h"
 #include "kinds/kinds.h"
 

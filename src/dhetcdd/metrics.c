@@ -2,10 +2,6 @@
 
 #include "metrics.h"
 
-#include <inttypes.h>
-
-#include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/backup/backup-store.h"
 #include "job-steps.h"

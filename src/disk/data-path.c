@@ -9,7 +9,6 @@
 
 #include "basic/config.h"
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"

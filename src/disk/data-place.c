@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

@@ -7,7 +7,6 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/names.h"
 #include "deephaven/cnf/cluster-cnf.h"
 #include "history/history.h"
 #include "protocol/job-kind.h"

@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/replaceable.h"
 #include "basic/string-util.h"

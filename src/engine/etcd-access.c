@@ -7,7 +7,6 @@
 #include "basic/fs.h"
 #include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
-#include "deephaven/clients/endpoints.h"
 #include "deephaven/clients/membership.h"
 #include "deephaven/installation-host.h"
 #include "work.h"

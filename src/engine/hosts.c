@@ -7,7 +7,6 @@
 #include "basic/threads.h"
 #include "deephaven/installation-host.h"
 #include "engine/recover/lost-host.h"
-#include "engine/steps/steps.h"
 #include "notes.h"
 
 int skip_step(Error **ret_why, const char *why) {

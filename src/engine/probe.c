@@ -6,7 +6,6 @@
 #include "deephaven/cnf/cnf-changes.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
-#include "engine/steps/steps.h"
 #include "forecast.h"
 #include "gather.h"
 #include "inspect/checks/check.h"

@@ -6,8 +6,6 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
-#include "deephaven/authorities.h"
 #include "notes.h"
 #include "protocol/roster.h"
 #include "work.h"

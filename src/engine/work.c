@@ -6,7 +6,6 @@
 #include <signal.h>
 
 #include "basic/error.h"
-#include "basic/json-file.h"
 #include "notes.h"
 #include "systemd/host-state.h"
 

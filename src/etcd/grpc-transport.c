@@ -2,7 +2,6 @@
 
 #include "grpc-transport.h"
 
-#include <inttypes.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <signal.h>

@@ -5,7 +5,6 @@
 #include <assert.h>
 
 #include "basic/string-util.h"
-#include "job-command.h"
 #include "next-steps-parts.h"
 
 void next_steps_done(NextSteps *steps) {

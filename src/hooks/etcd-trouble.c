@@ -5,7 +5,6 @@
 #include "engine/cluster/rolling-restart.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
-#include "guidance/next-steps.h"
 #include "site/effects.h"
 #include "site/member-query.h"
 #include "site/node-queries.h"

@@ -5,7 +5,6 @@
 #include "method.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"

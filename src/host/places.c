@@ -3,7 +3,6 @@
 #include "places.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "disk/data-directory.h"
@@ -11,7 +10,6 @@
 #include "disk/data-path.h"
 #include "disk/data-place.h"
 #include "disk/lock-file.h"
-#include "protocol/method-files.h"
 
 /* ---- the note ---- */
 

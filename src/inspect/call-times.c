@@ -2,7 +2,6 @@
 
 #include "call-times.h"
 
-#include "basic/string-util.h"
 #include "protocol/survey.h"
 
 int64_t call_clock_skew(CallTimes call, int64_t remote_usec) {

@@ -2,7 +2,6 @@
 
 #include "start-failure.h"
 
-#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-log.h"

@@ -7,7 +7,6 @@
 #include "site/job-site.h"
 #include "engine/retry.h"
 #include "guidance/next-steps-text.h"
-#include "install.h"
 #include "outcome.h"
 #include "site/state.h"
 #include "site/node-queries.h"

@@ -12,7 +12,6 @@
 #include "install.h"
 #include "site/installer-ssh.h"
 #include "site/old-node.h"
-#include "outcome.h"
 #include "pending.h"
 #include "master-install.h"
 #include "site/state.h"

@@ -8,9 +8,7 @@
 
 #include "basic/advice.h"
 #include "basic/digest.h"
-#include "basic/names.h"
 #include "disk/installer-run.h"
-#include "site/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "services/hands-off.h"

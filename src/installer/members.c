@@ -5,7 +5,6 @@
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "engine/retry.h"
-#include "guidance/next-steps.h"
 #include "inspect/hazards.h"
 #include "site/state.h"
 

@@ -7,7 +7,6 @@
 #include "site/member-query.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
-#include "install.h"
 #include "site/installer-ssh.h"
 #include "site/node-queries.h"
 #include "site/state.h"

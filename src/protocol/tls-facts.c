@@ -2,8 +2,6 @@
 
 #include "tls-facts.h"
 
-#include "basic/json-util.h"
-
 DEFINE_RECORD(PortFacts, port_facts,
         FIELD(chain),
         FIELD(anchor),

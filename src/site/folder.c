@@ -8,11 +8,9 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/installer-answer.h"
 #include "systemd/transient-unit.h"
-#include "systemd/unit-run.h"
 
 #define LOOK_TIMEOUT (60 * USEC_PER_SEC)
 #define ANSWER_SIZE_MAX ((size_t) 2 * CNF_SIZE_MAX)

@@ -4,7 +4,6 @@
 
 #include <limits.h>
 
-#include "basic/advice.h"
 #include "basic/string-util.h"
 
 #define MEMBERS_MAX 64U

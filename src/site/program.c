@@ -9,7 +9,6 @@
 #include <systemd/sd-login.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/installer-output.h"
 #include "deephaven/secrets.h"

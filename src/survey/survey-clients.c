@@ -3,7 +3,6 @@
 /* Tries one owner's client folders: first every endpoint, once for folders that connect alike; then every distinct user
  * and password, once. A member gets one login at a time from this host. */
 
-#include <inttypes.h>
 #include <sys/stat.h>
 
 #include "basic/certificates.h"

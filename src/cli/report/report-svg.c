@@ -6,7 +6,6 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
-#include "cli/table.h"
 #include "report.h"
 
 #define LEFT 190.0

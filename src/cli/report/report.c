@@ -9,7 +9,6 @@
 #include "cli/cli.h"
 #include "cli/job-text.h"
 #include "guidance/next-steps-text.h"
-#include "cli/table.h"
 
 static const char head[] =
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"

@@ -6,7 +6,6 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
-#include "cli/table.h"
 #include "kinds/kinds.h"
 
 /* `types` is of what the method takes after the job. */

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 
-#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"

@@ -4,7 +4,6 @@
 
 #include "backup-verbs.h"
 #include "basic/names.h"
-#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/command-line.h"
 #include "cli/pager.h"

@@ -27,7 +27,6 @@
 #include "guidance/job-command.h"
 #include "kinds/kinds.h"
 #include "systemd/host-state.h"
-#include "systemd/timer-state.h"
 #include "request-paths.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"

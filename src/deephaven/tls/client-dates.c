@@ -4,7 +4,6 @@
 
 #include <fcntl.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

@@ -6,7 +6,6 @@
 #include <stdarg.h>
 #include <sys/wait.h>
 
-#include "basic/fs.h"
 #include "basic/problem.h"
 #include "disk/own-address.h"
 

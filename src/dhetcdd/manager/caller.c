@@ -6,7 +6,6 @@
 #include <systemd/sd-journal.h>
 #include <systemd/sd-messages.h>
 
-#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "systemd/polkit.h"
 

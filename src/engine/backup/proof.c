@@ -9,7 +9,6 @@
 #include <time.h>
 
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "basic/untrusted-path.h"
 #include "disk/backup/backup-import.h"
 #include "disk/backup/backup-store.h"

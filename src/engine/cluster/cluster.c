@@ -5,7 +5,6 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
-#include "basic/names.h"
 #include "engine/notes.h"
 #include "engine/work.h"
 

@@ -8,7 +8,6 @@
 
 #include "basic/fs.h"
 #include "disk/login-keys.h"
-#include "engine/hosts.h"
 #include "remote/host-call.h"
 
 typedef struct Revocation {

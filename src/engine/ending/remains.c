@@ -5,7 +5,6 @@
 #include <inttypes.h>
 
 #include "basic/names.h"
-#include "engine/aftermath.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/skeleton.h"

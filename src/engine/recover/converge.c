@@ -3,7 +3,6 @@
 #include "converge.h"
 
 #include "basic/error.h"
-#include "engine/hosts.h"
 #include "engine/steps/finish.h"
 #include "engine/steps/steps.h"
 

@@ -24,7 +24,6 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/steps/steps.h"
 #include "engine/window.h"
 #include "later-job.h"
 #include "lost-host.h"

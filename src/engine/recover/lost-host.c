@@ -3,7 +3,6 @@
 #include "lost-host.h"
 
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "basic/json-file.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"

@@ -2,13 +2,10 @@
 
 #include "undo-job.h"
 
-#include <inttypes.h>
-
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
 
 int undo_host(Work *w, Host *h, Error **reterr) {

@@ -15,7 +15,6 @@
 #include "engine/history/view-history.h"
 #include "engine/hosts.h"
 #include "engine/member-stop.h"
-#include "engine/notes.h"
 #include "engine/other-job.h"
 #include "engine/recover/left-out.h"
 #include "engine/retry.h"

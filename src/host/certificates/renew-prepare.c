@@ -8,7 +8,6 @@
 #include <time.h>
 
 #include "basic/advice.h"
-#include "basic/json-file.h"
 #include "basic/names.h"
 #include "deephaven/tls/losses.h"
 #include "deephaven/tls/package-tls.h"

@@ -7,8 +7,6 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
-#include "basic/names.h"
 #include "host/clients/client-folder.h"
 #include "host/edit-config.h"
 #include "key-pair.h"

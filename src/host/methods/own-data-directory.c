@@ -9,14 +9,12 @@
 #include <sys/stat.h>
 
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
 #include "host/etcd-account.h"
-#include "protocol/method-files.h"
 
 #define CHANGES_MAX 1000U
 

@@ -15,7 +15,6 @@
 #include "disk/history/history.h"
 #include "host/etcd-account.h"
 #include "host/places.h"
-#include "protocol/job-kind.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 

@@ -3,7 +3,6 @@
 #include "host/certificates/renew.h"
 
 #include "basic/error.h"
-#include "basic/json-file.h"
 #include "host/certificates/key-pair.h"
 
 static int prepare(const Call *c, json_t **ret, Error **reterr) {

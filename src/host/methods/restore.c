@@ -3,7 +3,6 @@
 /* Restore: this host's part of a restore, or of a rescue from a backup. protocol/host-requests.h has the
  * actions. */
 
-#include <inttypes.h>
 #include <sys/stat.h>
 
 #include "basic/advice.h"

@@ -7,7 +7,6 @@
 #include <sys/file.h>
 
 #include "basic/advice.h"
-#include "basic/names.h"
 #include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "disk/add-timer.h"

@@ -6,7 +6,6 @@
 #include "snapshot.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"

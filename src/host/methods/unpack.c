@@ -21,7 +21,6 @@
 #include "host/edit-config.h"
 #include "host/scripts/script.h"
 #include "host/settings.h"
-#include "protocol/method-files.h"
 
 /* Whether etcd may read these files is not known yet: the script that enables it may give them to etcd. */
 static int check_etcd_files(const Stage *s, Error **reterr) {

@@ -14,7 +14,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/process.h"
 #include "basic/string-util.h"

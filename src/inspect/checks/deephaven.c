@@ -3,7 +3,6 @@
 /* Whether Deephaven runs, and whether its installation is complete. A job's installer may be changing both. */
 
 #include "basic/advice.h"
-#include "basic/names.h"
 #include "subjects.h"
 
 static const JobFacts *find_overdue_job(const ViewHost *h) {

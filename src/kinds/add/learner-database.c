@@ -9,8 +9,6 @@
 
 #include "learner.h"
 
-#include <inttypes.h>
-
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"

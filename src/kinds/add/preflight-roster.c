@@ -2,8 +2,6 @@
 
 /* Turns the member list and the job's nodes into its roster. */
 
-#include <inttypes.h>
-
 #include "add.h"
 #include "basic/advice.h"
 #include "disk/history/history.h"

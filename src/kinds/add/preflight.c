@@ -8,7 +8,6 @@
 #include <netdb.h>
 #include <openssl/x509v3.h>
 
-#include "add.h"
 #include "basic/advice.h"
 #include "basic/certificates.h"
 #include "basic/error.h"

@@ -4,8 +4,6 @@
 
 #include "start.h"
 
-#include <assert.h>
-
 #include "add.h"
 #include "basic/advice.h"
 #include "engine/cluster/cluster.h"

@@ -10,9 +10,6 @@
 
 #include "add.h"
 #include "basic/advice.h"
-#include "basic/fs.h"
-#include "deephaven/package.h"
-#include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/outline.h"

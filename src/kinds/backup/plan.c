@@ -7,8 +7,6 @@
 #include "basic/error.h"
 #include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
-#include "engine/gather.h"
-#include "engine/judge.h"
 #include "engine/notes.h"
 #include "engine/steps/backup.h"
 #include "engine/steps/skeleton.h"

@@ -8,7 +8,6 @@
 #include "basic/advice.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
-#include "engine/gather.h"
 #include "engine/notes.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/checks/subjects.h"

@@ -3,8 +3,6 @@
 /* What is known before a member is removed: that it is one, and that the cluster is healthy without it. Hosts that do
  * not answer are left out, the removed one among them: it may be dead. */
 
-#include <inttypes.h>
-
 #include "basic/advice.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"

@@ -4,7 +4,6 @@
  * part, since one that misses the new certificates is locked out. */
 
 #include "basic/advice.h"
-#include "basic/fs.h"
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/gather.h"

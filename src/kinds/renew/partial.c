@@ -3,7 +3,6 @@
 /* A rescue and a restore need valid certificates, and a removal needs a quorum. So expired certificates must be
  * renewable without the members that those verbs are for. */
 
-#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "engine/cluster/quorum.h"

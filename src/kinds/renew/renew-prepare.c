@@ -5,8 +5,6 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "deephaven/package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/hosts.h"

@@ -5,7 +5,6 @@
 
 #include "basic/certificates.h"
 #include "basic/advice.h"
-#include "basic/names.h"
 #include "basic/string-util.h"
 #include "engine/notes.h"
 #include "engine/steps/allowed-names.h"

@@ -7,7 +7,6 @@
 
 #include "replace.h"
 
-#include "basic/advice.h"
 #include "engine/cluster/cluster.h"
 #include "site/member-query.h"
 #include "engine/cluster/quorum.h"

@@ -4,7 +4,6 @@
  * that is restored in its place. */
 
 #include "basic/error.h"
-#include "engine/hosts.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 

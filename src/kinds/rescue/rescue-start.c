@@ -6,7 +6,6 @@
 #include <systemd/sd-id128.h>
 
 #include "basic/error.h"
-#include "engine/cluster/cluster.h"
 #include "engine/notes.h"
 #include "engine/recover/lost-host.h"
 #include "rescue.h"

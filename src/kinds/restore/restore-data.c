@@ -7,13 +7,11 @@
 #include <stdarg.h>
 #include <systemd/sd-id128.h>
 
-#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "engine/backup/holders.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/recover/left-out.h"
 #include "etcd/etcd-mend.h"
 #include "protocol/host-methods.h"
 #include "protocol/method-files.h"
