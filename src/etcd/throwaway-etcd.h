@@ -7,6 +7,10 @@
 
 #include "etcd-client.h"
 
+/* A cluster's only member waits for an election timeout too, before it serves. */
+#define THROWAWAY_HEARTBEAT_MSEC "20"
+#define THROWAWAY_ELECTION_MSEC "200"
+
 typedef struct Throwaway {
         pid_t pid;  /* 0: it does not run */
         int status; /* as from waitpid(), once it has exited */

@@ -192,8 +192,8 @@ static int start_etcd(Proof *p, Error **reterr) {
                 "--listen-client-urls=" CLIENT_URL,
                 "--advertise-client-urls=" CLIENT_URL,
                 "--auto-tls",
-                "--heartbeat-interval=20",
-                "--election-timeout=200",
+                "--heartbeat-interval=" THROWAWAY_HEARTBEAT_MSEC,
+                "--election-timeout=" THROWAWAY_ELECTION_MSEC,
                 "--quota-backend-bytes=-1",
                 NULL,
         };

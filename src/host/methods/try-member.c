@@ -17,12 +17,14 @@
 #include "deephaven/authorities.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/trust.h"
+#include "deephaven/yaml/config-settings.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/data-swap.h"
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
 #include "disk/database-index.h"
 #include "disk/own-address.h"
+#include "etcd/throwaway-etcd.h"
 #include "host/command.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
@@ -102,6 +104,28 @@ static uint64_t read_index_of_copy(const char *scratch) {
 
 /* ---- the settings ---- */
 
+/* Returns a negative number unless the setting is a whole number, or absent. */
+static json_int_t read_msec(const json_t *settings, const char *key, json_int_t otherwise) {
+        const json_t *value = json_object_get(settings, key);
+
+        if (!value)
+                return otherwise;
+        return json_is_integer(value) ? json_integer_value(value) : -1;
+}
+
+/* The trial shortens etcd's wait for its election, but must keep any timing with which etcd refuses to start. */
+static bool timing_is_valid(const char *text, size_t size) {
+        _cleanup_json_ json_t *settings = NULL;
+        json_int_t heartbeat, election;
+
+        if (config_settings_read(text, size, /* hostname= */ NULL, &settings, NULL) < 0)
+                return false;
+
+        heartbeat = read_msec(settings, "heartbeat-interval", 100);
+        election = read_msec(settings, "election-timeout", 1000);
+        return heartbeat > 0 && heartbeat <= election / 5 && election <= 50000;
+}
+
 static int set_config(const char *text, size_t size, const ConfigYaml *config, TrialInput *input, Error **reterr) {
         _cleanup_free_ char *urls = xstrdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
         _cleanup_json_ json_t *outputs = json_pack("[s]", "stderr");
@@ -124,8 +148,12 @@ static int set_config(const char *text, size_t size, const ConfigYaml *config, T
                 { .key = "enable-log-rotation" },
                 { .key = "listen-client-http-urls" }, /* the quota is read from the metrics of the client port */
                 { .key = "unsafe-no-fsync", .value = "true", .plain = true }, /* the copy never reaches the disk */
+                { .key = "heartbeat-interval", .value = THROWAWAY_HEARTBEAT_MSEC, .plain = true },
+                { .key = "election-timeout", .value = THROWAWAY_ELECTION_MSEC, .plain = true },
         };
-        r = config_yaml_edit(text, size, edits, ELEMENTSOF(edits), &edited, &size, reterr);
+        const size_t n_edits = ELEMENTSOF(edits) - (timing_is_valid(text, size) ? 0 : 2);
+
+        r = config_yaml_edit(text, size, edits, n_edits, &edited, &size, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
 

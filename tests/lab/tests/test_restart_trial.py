@@ -41,6 +41,12 @@ class CannotRestart(TrialCase):
             self.assertIn("auto-compaction-retention", self.assert_preflight_refuses(verb, NODE))
         self.check_writes()
 
+    def test_timing_that_etcd_rejects(self):
+        """The trial replaces a valid timing with a faster one."""
+        for election in ("499", "50001", "'1000'"):
+            self.sh("dh1", f'sed -i --follow-symlinks "s/^election-timeout:.*/election-timeout: {election}/" {CONFIG}')
+            self.assertIn("election", self.assert_preflight_refuses("add", NODE))
+
     def test_unreadable_config_behind_a_shell(self):
         command = f"GOMAXPROCS=$(nproc) /usr/bin/etcd --config-file {CONFIG}"
         self.change_unit(f'ExecStart=\nExecStart=/bin/bash -c "{command}"')
