@@ -57,7 +57,7 @@ its directory on each host. The job and the doctor warn for up to a week.
 *nightly*
 	Each host keeps the newest *KeepBackups=* verified backups, one per day for *KeepBackups=* days, and one
 	per week for *KeepWeeks=* weeks. Days and weeks without a backup are not counted.
-A damaged backup is kept in addition, for as long as it would have been otherwise.
+	A damaged backup is kept in addition, for as long as it would have been otherwise.
 
 *manual*, *export*
 	Each host keeps the newest *KeepBackups=* of each.

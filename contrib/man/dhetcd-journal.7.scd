@@ -156,12 +156,6 @@ List all jobs that were rolled back:
 journalctl MESSAGE_ID=b1c40ed2fd7a4b0d9a2c6dbb3f3f0a05
 ```
 
-Look up the explanation for a message ID:
-
-```
-journalctl --dump-catalog b1c40ed2fd7a4b0d9a2c6dbb3f3f0a05
-```
-
 # SEE ALSO
 
 *dhetcd*(1), *dhetcd-steps*(7), *dhetcd-add@.service*(8), *journalctl*(1), *systemd.journal-fields*(7)
