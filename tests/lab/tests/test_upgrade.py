@@ -7,6 +7,7 @@ import unittest
 from history_case import HistoryCase
 from kinds import KindCase
 from support import FOUND, REFUSED, ROLLED_BACK, address, fingerprint, members, states
+from dhlab.vendor_site import CNF
 from upgrade import SHAPE, UpgradeCase
 
 SETTINGS = "/etc/dhetcd/dhetcd.conf"
@@ -72,6 +73,25 @@ class Timers(UpgradeCase):
         self.assertEqual([entry.get("fault") for entry in self.ask("schedule")], [None, None])
         self.wait("both jobs have succeeded",
                   lambda: [json.loads(job)["state"] for job in self.job_files("dh1")] == ["succeeded"] * 2, 400)
+        self.assert_voters(3)
+
+
+class ScheduleWithInstaller(UpgradeCase):
+    seconds = 120
+    lab_options = {"site": True, "keys": 30, **SHAPE}
+
+    def test_keeps_its_approval(self):
+        self.lab.exec("dh1", ["sed", "-i", "1i DH_APPROVED=1", CNF])
+        self.ok("schedule", INSTALLER, address(2), address(3), "--on=2098-01-01")
+        self.upgrade()
+        self.assertNotIn("schedule-refused", self.dhetcd("doctor").stdout)
+
+        self.lab.exec("dh1", ["sed", "-i", "1i DH_UNAPPROVED=1", CNF])
+        self.assertIn("schedule-refused", self.dhetcd("doctor").stdout)
+        self.lab.exec("dh1", ["sed", "-i", "1d", CNF])
+
+        job = self.run_schedule(2)
+        self.assertEqual((job["state"], job["cnf_changes"]), ("succeeded", ["DH_APPROVED"]), job["text"])
         self.assert_voters(3)
 
 

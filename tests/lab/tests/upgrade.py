@@ -108,7 +108,7 @@ class AnswersCase(LabCase):
 class UpgradeCase(AnswersCase):
     """Each test begins with `release` on every host."""
 
-    release = "1.11.0"
+    release = "2.0.0"
     packages = (release, "present")
 
     @classmethod
