@@ -104,6 +104,7 @@ static void note_problem(Reader *r, char ***list, const char *what, const char *
                 strv_appendf(list, "%s:%u: further problems from this line on are not listed", r->path, r->line);
         else
                 strv_appendf(list, "%s:%u: %s%s", r->path, r->line, what, detail);
+        text_make_valid((*list)[n]);
 }
 
 static void set_string(char **field, const char *value) {
@@ -220,7 +221,7 @@ static void note_source(const Reader *r, size_t key, bool set) {
         char *source = NULL;
 
         if (set)
-                source = format("%s:%u", r->path, r->line);
+                source = text_make_valid(format("%s:%u", r->path, r->line));
         free(r->config->sources[key]);
         r->config->sources[key] = source;
 }
@@ -278,6 +279,10 @@ static int on_key(void *userdata, const char *section, const char *name, const c
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 if (strcasecmp(keys[i].section, section) != 0 || strcasecmp(keys[i].name, name) != 0)
                         continue;
+                if (!text_is_utf8(value)) {
+                        note_problem(r, &r->errors, keys[i].name, "= has a value that is not UTF-8");
+                        return 1;
+                }
                 k = assign_key(r, i, value, &wrong);
                 if (k < 0 && keys[i].type == KEY_LIST) { /* the value may be secret */
                         _cleanup_free_ char *what = format("%s= ", name);

@@ -167,13 +167,14 @@ static char *join_parts(const ErrorDraft *d) {
 
 /* ---- packing ---- */
 
+/* An error is only shown, and has to reach the log and the bus even if it mentions a file with a Latin-1 name. */
 static char *put_string(char **end, const char *s) {
         char *copy = *end;
 
         if (!s)
                 return NULL;
         *end = stpcpy(copy, s) + 1;
-        return copy;
+        return text_make_valid(copy);
 }
 
 /* Lays the error out in one allocation: the struct, its arrays, then all strings. */

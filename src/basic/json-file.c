@@ -27,11 +27,49 @@ int record_take_format(json_t *record, const char *path, Error **reterr) {
 json_t *record_with_format(const json_t *record) {
         json_t *copy = json_pack("{si}", "format", RECORD_FORMAT);
 
-        if (json_object_update_missing(copy, (json_t *) record) < 0) {
-                json_decref(copy);
-                return NULL;
-        }
+        json_object_update_missing(copy, (json_t *) record);
         return copy;
+}
+
+static int check_text(const json_t *v, const char *name, Error **reterr) {
+        const char *key;
+        json_t *member;
+        size_t i;
+        int r;
+
+        if (json_is_string(v) && !text_is_utf8(json_string_value(v)))
+                return fail(reterr, -EILSEQ, "the value of \"%s\" is not UTF-8", name);
+
+        json_array_foreach (v, i, member) {
+                r = check_text(member, name, reterr);
+                if (r < 0)
+                        return r;
+        }
+        json_object_foreach ((json_t *) v, key, member) {
+                if (!text_is_utf8(key))
+                        return fail(reterr, -EILSEQ, "the name \"%s\" is not UTF-8", SHORT(key));
+
+                r = check_text(member, key, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int json_check_text(const json_t *v, Error **reterr) {
+        return check_text(v, "", reterr);
+}
+
+int json_encode(const json_t *v, size_t flags, char **ret, Error **reterr) {
+        int r;
+
+        /* json_dumps() would cut an invalid key short without reporting it. */
+        r = json_check_text(v, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_dumps(v, flags);
+        return *ret ? 0 : -EINVAL;
 }
 
 int json_file_read(const char *path, json_t **ret, Error **reterr) {
@@ -55,11 +93,13 @@ int json_file_read(const char *path, json_t **ret, Error **reterr) {
 
 int json_file_write(const char *path, const json_t *v, Error **reterr) {
         _cleanup_json_ json_t *record = json_is_object(v) ? record_with_format(v) : json_incref((json_t *) v);
-        _cleanup_free_ char *text = record ? json_dumps(record, JSON_INDENT(2)) : NULL;
+        _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(record, JSON_INDENT(2), &text, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s cannot be written", path);
+
         r = write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
         return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
 }

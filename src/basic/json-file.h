@@ -22,6 +22,12 @@ json_t *record_with_format(const json_t *record);
  * and -ENOENT, without a text, if there is no file. */
 int json_file_read(const char *path, json_t **ret, Error **reterr) _must_check_;
 
-/* Writes the file durably, readable only by root. Returns -EILSEQ for a NULL value, which is what a record's writer
- * returns for text that is not UTF-8. */
+/* Returns -EILSEQ if a key or a string is not UTF-8. The error names the key, but never quotes a value. */
+int json_check_text(const json_t *v, Error **reterr) _must_check_;
+
+/* Like json_dumps(), for JSON that leaves the process. Fails as json_check_text() does, so that text which was not
+ * checked where it entered is neither altered nor stored. */
+int json_encode(const json_t *v, size_t flags, char **ret, Error **reterr) _must_check_;
+
+/* Writes the file durably, readable only by root. */
 int json_file_write(const char *path, const json_t *v, Error **reterr) _must_check_;

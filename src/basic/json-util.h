@@ -43,11 +43,24 @@ static inline json_t *json_from_strv(char *const *list) {
         json_t *array = json_array();
 
         for (; list && *list; list++)
-                if (json_array_append_new(array, json_string(*list)) < 0) {
-                        json_decref(array);
-                        return NULL;
-                }
+                json_array_append_new(array, json_string_nocheck(*list));
         return array;
+}
+
+/* Stores the string as it is. Like a record's writer, this leaves the test for UTF-8 to json_encode(). A NULL value
+ * is omitted. */
+static inline void json_set_string(json_t *object, const char *key, const char *value) {
+        json_object_set_new_nocheck(object, key, json_string_nocheck(value));
+}
+
+/* Returns an object of strings. The arguments are its keys and values in turn. */
+#define JSON_STRINGS(...) json_from_pairs((const char *const[]){ __VA_ARGS__, NULL })
+static inline json_t *json_from_pairs(const char *const *pairs) {
+        json_t *object = json_object();
+
+        for (; *pairs; pairs += 2)
+                json_set_string(object, pairs[0], pairs[1]);
+        return object;
 }
 
 #if JANSSON_VERSION_HEX < 0x020d00 /* 2.13 */

@@ -72,10 +72,9 @@ char *pool_format(Pool **pool, const char *fmt, ...) {
 }
 
 char *pool_text(Pool **pool, const char *s) {
-        _cleanup_(json_decrefp) json_t *valid = json_string(s);
         char *copy = pool_strdup(pool, s);
 
-        if (copy && !valid)
+        if (copy && !text_is_utf8(copy))
                 text_make_printable(copy);
         return copy;
 }

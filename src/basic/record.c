@@ -273,12 +273,11 @@ static bool is_empty(const Field *f, const void *member) {
 }
 
 static json_t *write_list(const RecordType *type, const char *items, size_t n) {
-        _cleanup_json_ json_t *array = json_array();
+        json_t *array = json_array();
 
         for (size_t i = 0; i < n; i++)
-                if (json_array_append_new(array, record_write(type, items + i * type->size)) < 0)
-                        return NULL;
-        return TAKE_PTR(array);
+                json_array_append_new(array, record_write(type, items + i * type->size));
+        return array;
 }
 
 static json_t *write_value(const Field *f, const char *record) {
@@ -293,7 +292,7 @@ static json_t *write_value(const Field *f, const char *record) {
         case FIELD_TYPE_BOOL:
                 return json_boolean(*(const bool *) member);
         case FIELD_TYPE_STRING:
-                return json_string(*(const char *const *) member);
+                return json_string_nocheck(*(const char *const *) member);
         case FIELD_TYPE_STRV:
                 return json_from_strv(*(char *const *const *) member);
         case FIELD_TYPE_JSON:
@@ -309,16 +308,14 @@ static json_t *write_value(const Field *f, const char *record) {
         }
 }
 
-static int write_field(const Field *f, const char *record, json_t *object) {
+static void write_field(const Field *f, const char *record, json_t *object) {
         _cleanup_json_ json_t *value = write_value(f, record);
         const char *rest = key_of(f);
         char component[KEY_MAX];
 
-        if (!value)
-                return -EILSEQ;
         if (f->flat) {
                 json_object_update(object, value);
-                return 0;
+                return;
         }
 
         while ((rest = split_key(rest, component))) {
@@ -327,23 +324,27 @@ static int write_field(const Field *f, const char *record, json_t *object) {
                 object = json_object_get(object, component);
         }
         json_object_set(object, component, value);
-        return 0;
 }
 
 json_t *record_write(const RecordType *type, const void *record) {
-        _cleanup_json_ json_t *object = json_object();
+        json_t *object = json_object();
 
         assert(record);
 
         for (const Field *f = type->fields; f < type->fields + type->n_fields; f++) {
                 bool omits = f->empty == EMPTY_OMIT || (f->empty == EMPTY_DEFAULT && is_nullable(f));
 
-                if (omits && is_empty(f, (const char *) record + f->offset))
-                        continue;
-                if (write_field(f, record, object) < 0)
-                        return NULL;
+                if (!omits || !is_empty(f, (const char *) record + f->offset))
+                        write_field(f, record, object);
         }
-        return TAKE_PTR(object);
+        return object;
+}
+
+void record_copy(const RecordType *type, const void *record, Pool **pool, void *ret) {
+        const json_t *json = pool_take_json(pool, record_write(type, record));
+        _unused_ int r = record_read(type, json, pool, ret, NULL);
+
+        assert(r >= 0);
 }
 
 json_t *record_write_member(const RecordType *type, const void *record, size_t offset, const char **ret_key) {

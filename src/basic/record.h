@@ -75,9 +75,12 @@ int record_read(const RecordType *type, const json_t *json, Pool **pool, void *r
  * after a failure. */
 int record_read_owned(const RecordType *type, const json_t *json, void *ret, Error **reterr) _must_check_;
 
-/* Returns NULL if a string is not UTF-8. The result shares no JSON with the record, so several
- * threads may write the same one. */
+/* Cannot fail. Strings are stored byte for byte, and json_encode() rejects those that are not UTF-8. The result shares
+ * no JSON with the record, so several threads may write the same one. */
 json_t *record_write(const RecordType *type, const void *record);
+
+/* Overwrites `ret` with a copy that points into the pool. The record must have all its required members. */
+void record_copy(const RecordType *type, const void *record, Pool **pool, void *ret);
 
 /* For a record whose members are stored one by one. The reader leaves a member empty if it cannot read its value. The
  * writer returns the value of the member at `offset`, and its key. */

@@ -150,6 +150,19 @@ static size_t character_size(const char *s) {
         return size;
 }
 
+bool text_is_utf8(const char *s) {
+        while (*s && character_size(s) > 0)
+                s += character_size(s);
+        return *s == '\0';
+}
+
+char *text_make_valid(char *s) {
+        for (char *c = s; c && *c; c += character_size(c))
+                if (character_size(c) == 0)
+                        *c = '?';
+        return s;
+}
+
 /* The controls of C1, which a terminal obeys as well, are C2 80 to C2 9F. */
 void text_make_printable(char *s) {
         for (size_t size; *s; s += size) {

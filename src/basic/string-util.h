@@ -66,6 +66,12 @@ const char *skip_prefix(const char *text, const char *prefix, const char *separa
 char *format(const char *fmt, ...) _printf_(1, 2);
 char *format_args(const char *fmt, va_list ap) _printf_(1, 0);
 
+bool text_is_utf8(const char *s);
+
+/* Replaces each byte that is not UTF-8 with "?", in place, and returns `s`, which may be NULL. This is only for text
+ * that is shown, never for a path or a password that is used. */
+char *text_make_valid(char *s);
+
 /* Makes it one line of valid UTF-8, in place, for terminals, JSON and the bus: control characters become spaces, and
  * what is no text "?". */
 void text_make_printable(char *s);

@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include "basic/json-file.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "pager.h"
@@ -97,17 +98,24 @@ bool json_was_printed(void) {
 }
 
 int print_json(const json_t *v) {
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = json_encode(v, JSON_ENCODE_ANY | (args.json == JSON_PRETTY ? JSON_INDENT(2) : JSON_COMPACT), &text, &why);
+        if (r < 0) {
+                fprintf(stderr, "dhetcd: The result cannot be printed as JSON: %s\n", error_text(why, r));
+                return EXIT_FAILED;
+        }
+
         json_printed = true;
-        if (json_dumpf(v, stdout, JSON_ENCODE_ANY | (args.json == JSON_PRETTY ? JSON_INDENT(2) : JSON_COMPACT)) < 0)
-                return client_fail(-EIO);
-        putchar('\n');
-        return EXIT_DONE;
+        return puts(text) == EOF ? client_fail(-EIO) : EXIT_DONE;
 }
 
 int print_json_string(const char *key, const char *value) {
-        _cleanup_json_ json_t *v = json_pack("{s:s}", key, value);
+        _cleanup_json_ json_t *v = JSON_STRINGS(key, value);
 
-        return v ? print_json(v) : client_fail(-EILSEQ);
+        return print_json(v);
 }
 
 void print_clean(FILE *f, const char *text) {

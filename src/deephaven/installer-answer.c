@@ -58,7 +58,7 @@ int installer_answer_print(const char *dir, bool need_jar) {
         }
 
         json = folder_answer_write(&answer);
-        line = json ? json_dumps(json, JSON_COMPACT) : NULL;
+        line = json_dumps(json, JSON_COMPACT);
         if (!line || printf("%s\n%s", line, r < 0 ? "" : i.cnf->text) < 0 || fflush(stdout) == EOF)
                 return EXIT_FAILURE;
         return EXIT_SUCCESS;

@@ -36,24 +36,17 @@ void account_add_tolerance(JobView *view) {
                                   t->not_checked);
 }
 
-int account_add_client_servers(JobView *view) {
+void account_add_client_servers(JobView *view) {
         _cleanup_strv_ char **unreachable = NULL, **unlisted = NULL, **unchecked = NULL;
-        int r;
 
         if (!streq(view->record.state, "succeeded"))
-                return 0;
+                return;
 
-        r = client_servers_describe_unreachable(view->notes.client_servers, view->notes.n_client_servers, &unreachable);
-        if (r < 0)
-                return r;
+        client_servers_describe_unreachable(view->notes.client_servers, view->notes.n_client_servers, &unreachable);
 
-        r = client_servers_describe_unlisted(view->notes.client_servers, view->notes.n_client_servers, &unlisted);
-        if (r < 0)
-                return r;
+        client_servers_describe_unlisted(view->notes.client_servers, view->notes.n_client_servers, &unlisted);
 
-        r = client_servers_describe_unchecked(view->notes.client_servers, view->notes.n_client_servers, &unchecked);
-        if (r < 0)
-                return r;
+        client_servers_describe_unchecked(view->notes.client_servers, view->notes.n_client_servers, &unchecked);
 
         STRV_FOREACH (text, unreachable)
 
@@ -62,5 +55,4 @@ int account_add_client_servers(JobView *view) {
                 job_view_add_line(view, "Warning", "%s, because the client files there are out of date", *text);
         STRV_FOREACH (text, unchecked)
                 job_view_add_line(view, "Not checked", "%s", *text);
-        return r;
 }

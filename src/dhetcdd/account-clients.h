@@ -5,7 +5,7 @@
 
 /* Adds the lines about servers that cannot reach a member, or were not checked. They qualify the fault tolerance, so
  * they belong directly below it. */
-int account_add_client_servers(JobView *view) _must_check_;
+void account_add_client_servers(JobView *view);
 
 /* Adds the line about fault tolerance, and what the checks after the installer have found on the hosts of the job. */
 void account_add_tolerance(JobView *view);

@@ -6,22 +6,16 @@
 #include "kinds/kinds.h"
 
 /* Moves the list into the pool of the view. */
-static int keep_tasks(JobView *view, Tasks *tasks, const Hint **ret, size_t *ret_n) {
+static void keep_next_steps(JobView *view, const Tasks *tasks) {
         Hint *items = pool_calloc(&view->pool, tasks->n, sizeof(Hint));
 
-        for (size_t i = 0; i < tasks->n; i++) {
-                json_t *json = pool_take_json(&view->pool, record_write(task_type(), tasks->items + i));
-
-                if (!json || record_read(task_type(), json, &view->pool, items + i, NULL) < 0)
-                        return -EILSEQ;
-        }
-
-        *ret = items;
-        *ret_n = tasks->n;
-        return 0;
+        for (size_t i = 0; i < tasks->n; i++)
+                record_copy(task_type(), tasks->items + i, &view->pool, items + i);
+        view->next_steps = items;
+        view->n_next_steps = tasks->n;
 }
 
-int account_add_steps(JobView *view, const Error *problem) {
+void account_add_steps(JobView *view, const Error *problem) {
         _cleanup_(tasks_done) Tasks stored = {};
         _cleanup_(next_steps_done) NextSteps steps = {};
         JobOutcome job = {
@@ -38,13 +32,13 @@ int account_add_steps(JobView *view, const Error *problem) {
                 job.state >= 0 && !job_state_is_open(job.state) && job.state != JOB_STUCK && job.state != JOB_RESCUED;
 
         if (has_ended && view->notes.steps)
-                return 0;
+                return;
 
         /* A job that is being rolled back still has the notes of its first end. */
         if (!has_ended)
                 view->n_next_steps = view->n_give_up_steps = 0;
         if (view->host || (!has_ended && job.state != JOB_STUCK))
-                return 0;
+                return;
 
         FOREACH_ITEM (task, view, next_steps)
                 tasks_add_copy(&stored, task);
@@ -55,5 +49,5 @@ int account_add_steps(JobView *view, const Error *problem) {
                 &(Situation){ &job, /* site= */ NULL, view->notes.etcd_trouble, view->notes.deephaven, &stored },
                 &steps);
 
-        return keep_tasks(view, &steps.next, &view->next_steps, &view->n_next_steps);
+        keep_next_steps(view, &steps.next);
 }

@@ -5,4 +5,4 @@
 
 /* Finds the next steps of a job whose worker has stored none: one that was refused, missed or is stuck, or one of an
  * earlier release. A job that is still running gets none. `problem` may be NULL. */
-int account_add_steps(JobView *view, const Error *problem) _must_check_;
+void account_add_steps(JobView *view, const Error *problem);

@@ -75,8 +75,7 @@ int history_list_changes(const History *h, const JobQueue *own, json_t **ret) {
                 history_entry_done(&previous);
                 previous = e;
 
-                if (json_array_append_new(list, describe_change(&e, own)) < 0)
-                        return -EILSEQ;
+                json_array_append_new(list, describe_change(&e, own));
         }
 
         *ret = TAKE_PTR(list);

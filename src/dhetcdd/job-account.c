@@ -267,9 +267,8 @@ static void account_add_preview(JobView *view) {
         add_group(view, "Loss", preview->losses);
 }
 
-int job_view_add_account(JobView *view, bool with_restricted) {
+void job_view_add_account(JobView *view, bool with_restricted) {
         bool has_own_hints = add_problem(view, with_restricted);
-        int r;
 
         if (!with_restricted)
                 drop_installer_output(view);
@@ -303,7 +302,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
                 if (restart->outage)
                         add_pause(view, restart);
         account_add_tolerance(view);
-        r = account_add_client_servers(view);
+        account_add_client_servers(view);
         if (view->notes.lost_roles)
                 add_task(view, "Lost roles", view->notes.lost_roles);
         FOREACH_ITEM (task, &view->notes, remains)
@@ -312,8 +311,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
                 add_causes(view);
         if (view->notes.unfinished_installation)
                 account_add_installation(view);
-        RET_GATHER(r, account_add_steps(view, has_own_hints ? view->record.problem : NULL));
+        account_add_steps(view, has_own_hints ? view->record.problem : NULL);
         if (view->record.repeated_by && !view->record.revert)
                 keep_service_steps(view);
-        return r;
 }

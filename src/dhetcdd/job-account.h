@@ -8,7 +8,7 @@
 
 /* Completes a view with its problem, next commands, headline and account. Restricted evidence is left out
  * unless `with_restricted` is set. */
-int job_view_add_account(JobView *view, bool with_restricted) _must_check_;
+void job_view_add_account(JobView *view, bool with_restricted);
 
 /* Returns the cause alone if the job went wrong, and otherwise NULL. The result lies in the pool or in the record. */
 const char *job_find_cause(const JobRecord *record, Pool **pool);

@@ -88,9 +88,8 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
         }
 
         second->units = strv_copy(j->units);
-        (void) (job_options_set(&second->options, "repeats", json_string(j->id)) < 0);
-        (void) (job_options_set(&second->options, OPTION_AFTER_BOOT,
-                                json_boolean(streq(notes.interrupted, INTERRUPTED_HOST))) < 0);
+        job_options_set(&second->options, "repeats", json_string(j->id));
+        job_options_set(&second->options, OPTION_AFTER_BOOT, json_boolean(streq(notes.interrupted, INTERRUPTED_HOST)));
 
         /* The job of a timer would leave the installation unfinished. */
         job_options_remove(&second->options, "timer");

@@ -58,7 +58,7 @@ int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, 
 }
 
 void job_set_text(Job *j, const char *text) {
-        char *copy = text_limit(text, JOB_TEXT_MAX, /* printable= */ false);
+        char *copy = text_make_valid(text_limit(text, JOB_TEXT_MAX, /* printable= */ false));
 
         free(j->text);
         j->text = copy;
@@ -74,9 +74,6 @@ static int set_audit(Job *j, const JobAudit *audit) {
         _cleanup_json_ json_t *json = job_audit_write(audit);
         JobAudit copy;
         int r;
-
-        if (!json)
-                return -EILSEQ;
 
         r = job_audit_read(json, &copy, NULL);
         if (r < 0)
@@ -278,8 +275,6 @@ int job_save(const Job *j, const char *jobs_dir, Error **reterr) {
         _cleanup_json_ json_t *v = job_to_json(j);
         int r;
 
-        if (!v)
-                return -EILSEQ;
         r = mkdir_durable(dir, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));

@@ -48,14 +48,17 @@ bool add_timer_takes(const char *on) {
 int add_timer_write(const char *dir, const char *node, const Schedule *schedule, Error **reterr) {
         _cleanup_json_ json_t *json = schedule_write(schedule), *stored = record_with_format(json);
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node),
-                            *path = format("%s/50-schedule.conf", folder), *record = json_dumps(stored, JSON_COMPACT),
-                            *text = NULL;
+                            *path = format("%s/50-schedule.conf", folder), *record = NULL, *text = NULL;
         int r;
+
+        r = json_encode(stored, JSON_COMPACT, &record, reterr);
+        if (r < 0)
+                return r;
 
         text = format("# Written by dhetcdd. To change it: dhetcd unschedule %s, then dhetcd schedule.\n"
                       "# %s\n[Timer]\nOnCalendar=\nOnCalendar=%s\n",
-                      node, record ?: "", schedule->on);
-        r = record ? mkdir_durable(folder, 0755) : -EILSEQ;
+                      node, record, schedule->on);
+        r = mkdir_durable(folder, 0755);
         if (r >= 0)
                 r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;

@@ -104,11 +104,9 @@ static void take_setting(Parser *p, const EnvLine *line) {
 }
 
 static void take_line(Parser *p, const EnvLine *line) {
-        _cleanup_json_ json_t *utf8 = json_string(line->value ?: "");
-
         if (line->open_quote)
                 report_line(p, line->start, "a quote is not closed, so the value runs to the end of the file");
-        else if (!utf8) {
+        else if (!text_is_utf8(line->value ?: "")) {
                 p->rejected = true;
                 report_line(p, line->start, "the value is not UTF-8, so the whole file is ignored; save it as UTF-8");
         } else

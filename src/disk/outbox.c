@@ -7,6 +7,7 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/json-util.h"
 #include "basic/names.h"
 
@@ -69,11 +70,11 @@ int outbox_put(const Notification *n, Error **reterr) {
         /* A chat shows no field but the text. A mail gets the host in its subject. */
         chat = format("%.*s: %s", (int) strcspn(host, "."), host, n->text);
 
-        signed_copy.text = chat;
+        signed_copy.text = text_make_valid(chat);
         json = notification_write(&signed_copy);
-        text = json_dumps(json, JSON_COMPACT);
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(json, JSON_COMPACT, &text, reterr);
+        if (r < 0)
+                return r;
 
         r = put_for_channel(name, "mail", n->text, reterr);
         if (r < 0)

@@ -169,15 +169,12 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
                         return r;
                 if (r < 0)
                         error = record_write(problem_type(), CAUSE(why, r));
-                if (r < 0 && !error)
-                        return -EILSEQ;
 
                 until = now_boot() + ASK_AGAIN_USEC;
                 if (!w->access.asked)
                         w->access.asked = json_object();
-                if (json_object_set_new(w->access.asked, host,
-                                        json_pack("{sI so*}", "until", (json_int_t) until, "error", error)) < 0)
-                        return -EILSEQ;
+                json_object_set_new_nocheck(w->access.asked, host,
+                                            json_pack("{sI so*}", "until", (json_int_t) until, "error", error));
                 last = json_object_get(w->access.asked, host);
         }
         if (!json_object_get(last, "error"))
@@ -210,6 +207,8 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
         text[strcspn(text, "\r\n")] = '\0';
         if (*text == '\0')
                 return fail(reterr, -EBADMSG, "%s is empty", path);
+        if (!text_is_utf8(text))
+                return fail(reterr, -EILSEQ, "%s is not UTF-8", path);
         *ret = TAKE_PTR(text);
         return 0;
 }

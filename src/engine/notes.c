@@ -58,7 +58,8 @@ static int remember(Work *w, const char *key, json_t *value, const Error *error,
         if (w->transaction)
                 return txn_remember(w->transaction, key, value, error, reterr);
 
-        return json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value)) < 0 ? -EILSEQ : 0;
+        json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value));
+        return 0;
 }
 
 void *notes_read(const Work *w, const RecordType *type, void *ret) {
@@ -84,17 +85,17 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
 
         all = before ? json_deep_copy(before) : json_array();
         if (json_array_extend(all, items) < 0)
-                return -EILSEQ;
+                return -EBADMSG;
 
         return remember(w, key, TAKE_PTR(all), error, reterr);
 }
 
-int notes_share(Work *w, const RecordType *type, const void *record) {
+void notes_share(Work *w, const RecordType *type, const void *record) {
         _cleanup_json_ json_t *notes = record_write(type, record);
 
         if (!w->roster.notes)
                 w->roster.notes = json_object();
-        return json_object_update_missing(w->roster.notes, notes) < 0 ? -EILSEQ : 0;
+        json_object_update_missing(w->roster.notes, notes);
 }
 
 /* Several threads may call this, and so share no JSON. */

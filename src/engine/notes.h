@@ -42,7 +42,7 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
                  Error **reterr) _must_check_;
 
 /* Puts notes into the roster, with which they reach a host that takes the job over. Those that it has already stay. */
-int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
+void notes_share(Work *w, const RecordType *type, const void *record);
 
 /* Returns those notes, and those of the engine and its hooks that such a host needs; NULL if there are none.
  * Caller frees. */

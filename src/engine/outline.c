@@ -76,7 +76,7 @@ void outline_announce(Work *w) {
                 }
 }
 
-int outline_add_urls(Work *w, const Host *node, json_t *values) {
+void outline_add_urls(Work *w, const Host *node, json_t *values) {
         _cleanup_json_ json_t *common = common_outline(w);
         const char *key;
         json_t *value;
@@ -84,10 +84,9 @@ int outline_add_urls(Work *w, const Host *node, json_t *values) {
         json_object_foreach (common, key, value) {
                 _cleanup_free_ char *urls = config_listen_urls_for(key, json_string_value(value), node->address);
 
-                if (urls && json_object_set_new(values, key, json_string(urls)) < 0)
-                        return -EILSEQ;
+                if (urls)
+                        json_set_string(values, key, urls);
         }
-        return 0;
 }
 
 /* ---- after it ---- */

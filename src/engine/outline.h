@@ -9,7 +9,7 @@
 void outline_announce(Work *w);
 
 /* Adds the members' listen-*-urls to the values for a new node's config.yaml. */
-int outline_add_urls(Work *w, const Host *node, json_t *values) _must_check_;
+void outline_add_urls(Work *w, const Host *node, json_t *values);
 
 /* After the addition, these list what all members have and a new node lacks, and what a new node has and
  * no member has. They return NULL for nothing. Caller frees. */

@@ -104,19 +104,16 @@ static int limit_open(Limit *limit, int cancel_fd, uint64_t deadline) {
 }
 
 /* The job's window is as long as that of the date, but begins now. */
-static int add_window(JobOptions *options, const char *until, uint64_t date) {
+static void add_window(JobOptions *options, const char *until, uint64_t date) {
         uint64_t end;
-        int r;
 
         tzset();
         if (date == 0 || time_of_day_after(until, date, &end) < 0)
-                return 0;
+                return;
 
-        r = job_options_set(options, "window", json_integer((json_int_t) (end - date)));
-        if (r < 0)
-                return r;
+        job_options_set(options, "window", json_integer((json_int_t) (end - date)));
 
-        return job_options_set(options, "deadline", json_integer((json_int_t) (now_real() + end - date)));
+        job_options_set(options, "deadline", json_integer((json_int_t) (now_real() + end - date)));
 }
 
 /* The instance of a manual timer may be a host name, or a typo. */
@@ -145,9 +142,7 @@ static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t dat
 
         options = job_options_copy(&schedule->options);
 
-        r = add_window(&options, schedule->until, date);
-        if (r < 0)
-                return r;
+        add_window(&options, schedule->until, date);
 
         r = resolve_instances(doctor, schedule->nodes, &nodes, reterr);
         if (r < 0)
@@ -245,8 +240,6 @@ static int examine_timer(Work *w, const ScheduleList *all, const ScheduleEntry *
                 options = json_pack("{sb ss ss}", "timer", 1, "installer-dir", dir, "announced-version", "");
         else
                 options = json_pack("{sb}", "timer", 1);
-        if (!options || !nodes)
-                return -EILSEQ;
 
         job.schedule.nodes = nodes;
         job.schedule.options = job_options_parse(options);

@@ -3,6 +3,7 @@
 #include "probe.h"
 
 #include "basic/error.h"
+#include "basic/json-file.h"
 #include "deephaven/cnf/cnf-changes.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
@@ -10,13 +11,13 @@
 #include "gather.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
+#include "inspect/restart-need.h"
 #include "inspect/unattended.h"
 #include "notes.h"
+#include "other-job.h"
 #include "preview.h"
 #include "protocol/probe.h"
 #include "resolve.h"
-#include "other-job.h"
-#include "inspect/restart-need.h"
 #include "systemd/journal.h"
 
 #define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
@@ -111,7 +112,7 @@ static int answer_cluster(Work *w, bool members_only, json_t **ret, Error **rete
                 return r;
 
         *ret = cluster_answer_write(&(ClusterAnswer){ .cluster = &cluster });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
@@ -137,7 +138,7 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
         return 0;
 }
 
-static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
+static json_t *answer_plan(Work *w, const ProbeRequest *request) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_strv_ char **hazards = NULL, **remarks = NULL;
@@ -167,11 +168,10 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .cuts_off = NOTES(w, engine_notes).cuts_off,
         };
         w->lookup.hooks->describe_plan(w, &answer);
-        *ret = plan_answer_write(&answer);
-        return *ret ? 0 : -EILSEQ;
+        return plan_answer_write(&answer);
 }
 
-static int write_doctor_answer(const View *v, const Findings *findings, json_t **ret) {
+static json_t *write_doctor_answer(const View *v, const Findings *findings) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
         const ViewHost *h = view_newest_backup(v);
@@ -201,8 +201,7 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
 
         answer.figures = view_doctor_figures(v, &answer.pool);
 
-        *ret = doctor_answer_write(&answer);
-        return *ret ? 0 : -EILSEQ;
+        return doctor_answer_write(&answer);
 }
 
 static int gather_logins_and_processes(Work *w, View *v) {
@@ -248,7 +247,8 @@ static int answer_doctor(Work *w, json_t **ret, Error **reterr) {
 
         checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
 
-        return write_doctor_answer(&v, &findings, ret);
+        *ret = write_doctor_answer(&v, &findings);
+        return 0;
 }
 
 static int answer_backups(Work *w, json_t **ret, Error **reterr) {
@@ -263,7 +263,7 @@ static int answer_backups(Work *w, json_t **ret, Error **reterr) {
         holders_to_catalog(&holders, &catalog);
 
         *ret = catalog_write(&catalog);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Error **reterr) {
@@ -275,7 +275,7 @@ static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Er
                 return r;
 
         *ret = resolve_answer_write(&(ResolveAnswer){ .address = address });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 static int answer_cnf_record(const char *dir, json_t **ret, Error **reterr) {
@@ -287,7 +287,7 @@ static int answer_cnf_record(const char *dir, json_t **ret, Error **reterr) {
                 return r;
 
         *ret = cnf_record_answer_write(&(CnfRecordAnswer){ .record = record });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 static int answer_request(const char *text, PlanLookup lookup, const char *dir, int cancel_fd, json_t **ret,
@@ -316,18 +316,25 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
                 return answer_backups(w, ret, reterr);
         if (request.resolve)
                 return answer_resolve(w, &request, ret, reterr);
-        if (w->request->nodes)
-                return answer_plan(w, &request, ret);
-        return answer_cluster(w, request.members_only, ret, reterr);
+        if (!w->request->nodes)
+                return answer_cluster(w, request.members_only, ret, reterr);
+
+        *ret = answer_plan(w, &request);
+        return 0;
 }
 
 json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd) {
         _cleanup_free_ Error *why = NULL;
-        json_t *answer = NULL;
+        _cleanup_json_ json_t *answer = NULL;
         int r;
 
         r = answer_request(request, lookup, dir, cancel_fd, &answer, &why);
         if (r < 0)
                 return probe_failure_of(CAUSE(why, r));
-        return answer;
+
+        r = json_check_text(answer, &why);
+        if (r < 0)
+                return probe_failure_of(why);
+
+        return TAKE_PTR(answer);
 }

@@ -80,7 +80,7 @@ int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
                 .revert = w->revert == REVERT_GOES,
                 .reverted_by = job.revert ? &requester : NULL,
         });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 static HostRole role_of(const RosterHost *stored, unsigned joins) {

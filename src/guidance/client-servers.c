@@ -5,12 +5,10 @@
 #include "basic/string-util.h"
 
 /* Adds the host to the group of hosts that have this result. `groups` maps each result to an array of hosts. */
-static int add_to_group(json_t *groups, const char *result, const char *host) {
-        if (!json_object_get(groups, result) && json_object_set_new(groups, result, json_array()) < 0)
-                return -EILSEQ;
-        if (json_array_append_new(json_object_get(groups, result), json_string(host)) < 0)
-                return -EILSEQ;
-        return 0;
+static void add_to_group(json_t *groups, const char *result, const char *host) {
+        if (!json_object_get(groups, result))
+                json_object_set_new_nocheck(groups, result, json_array());
+        json_array_append_new(json_object_get(groups, result), json_string_nocheck(host));
 }
 
 static char *join_hosts(const json_t *group) {
@@ -21,7 +19,7 @@ static char *join_hosts(const json_t *group) {
         return strv_join_and(hosts);
 }
 
-static int describe_problems(const ClientServer *servers, size_t n, bool unlisted, char ***ret) {
+static void describe_problems(const ClientServer *servers, size_t n, bool unlisted, char ***ret) {
         const char *verb = unlisted ? "cannot fail over to" : "cannot connect to etcd at";
         _cleanup_json_ json_t *groups = json_object();
         const char *endpoints;
@@ -35,8 +33,7 @@ static int describe_problems(const ClientServer *servers, size_t n, bool unliste
                         continue;
 
                 list = strv_join_and(members);
-                if (add_to_group(groups, list, servers[i].host) < 0)
-                        return -EILSEQ;
+                add_to_group(groups, list, servers[i].host);
         }
 
         json_object_foreach (groups, endpoints, group) {
@@ -44,30 +41,28 @@ static int describe_problems(const ClientServer *servers, size_t n, bool unliste
 
                 strv_appendf(ret, "%s %s %s", hosts, verb, endpoints);
         }
-        return 0;
 }
 
-int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) {
-        return describe_problems(servers, n, /* unlisted= */ false, ret);
+void client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) {
+        describe_problems(servers, n, /* unlisted= */ false, ret);
 }
 
-int client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret) {
-        return describe_problems(servers, n, /* unlisted= */ true, ret);
+void client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret) {
+        describe_problems(servers, n, /* unlisted= */ true, ret);
 }
 
-int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) {
+void client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) {
         _cleanup_json_ json_t *groups = json_object();
         const char *reason;
         json_t *group;
 
         for (size_t i = 0; i < n; i++)
-                if (servers[i].not_checked && add_to_group(groups, servers[i].not_checked, servers[i].host) < 0)
-                        return -EILSEQ;
+                if (servers[i].not_checked)
+                        add_to_group(groups, servers[i].not_checked, servers[i].host);
 
         json_object_foreach (groups, reason, group) {
                 _cleanup_free_ char *hosts = join_hosts(group);
 
                 strv_appendf(ret, "whether %s can reach every etcd node (%s)", hosts, reason);
         }
-        return 0;
 }

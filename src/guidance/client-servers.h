@@ -7,10 +7,10 @@
 #include "protocol/job-notes.h"
 
 /* Lists sentences such as "A and B cannot connect to etcd at C:2379". */
-int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) _must_check_;
+void client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret);
 
 /* Lists sentences such as "A and B cannot fail over to C". */
-int client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret) _must_check_;
+void client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret);
 
 /* Lists phrases such as "whether A and B can reach every etcd node (REASON)". */
-int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) _must_check_;
+void client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret);

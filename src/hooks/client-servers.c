@@ -221,28 +221,22 @@ static int test_servers(ServerCheck *c) {
 
 /* ---- the result ---- */
 
-static int log_result(const ServerCheck *c) {
+static void log_result(const ServerCheck *c) {
         _cleanup_strv_ char **unreachable = NULL, **unchecked = NULL;
         Work *w = c->work;
-        int r;
 
-        r = client_servers_describe_unreachable(c->servers, c->n_servers, &unreachable);
-        if (r < 0)
-                return r;
+        client_servers_describe_unreachable(c->servers, c->n_servers, &unreachable);
 
         STRV_FOREACH (text, unreachable)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "%s. Check the firewalls between these hosts",
                            *text);
         if (w->transaction) /* The summary of a job lists the servers that were not checked. */
-                return 0;
+                return;
 
-        r = client_servers_describe_unchecked(c->servers, c->n_servers, &unchecked);
-        if (r < 0)
-                return r;
+        client_servers_describe_unchecked(c->servers, c->n_servers, &unchecked);
 
         STRV_FOREACH (text, unchecked)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "It was not checked %s", *text);
-        return 0;
 }
 
 /* With an `obstacle`, no server is contacted, and that text is the reason. */
@@ -267,9 +261,7 @@ static int check_servers(Work *w, void (*list_targets)(ServerCheck *c), const ch
                         return r;
         }
 
-        r = log_result(&c);
-        if (r < 0)
-                return r;
+        log_result(&c);
 
         return NOTE_LIST(w, job_notes, client_servers, c.servers, c.n_servers, reterr);
 }

@@ -54,27 +54,12 @@ int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
                 return r;
 
         facts->tls = tls = tls_facts_copy(facts->tls, &facts->pool);
-        if (!tls)
-                return -EILSEQ;
 
         r = preview_trust(preview, config->peer.trusted_ca_file, &facts->pool, &tls->peer, reterr);
         if (r < 0)
                 return r;
 
         return preview_trust(preview, config->client.trusted_ca_file, &facts->pool, &tls->client, reterr);
-}
-
-/* A comment in such a file may have any encoding. */
-static json_t *text_to_json(char *text) {
-        json_t *json = json_string(text);
-
-        if (json)
-                return json;
-
-        for (char *c = text; *c; c++)
-                if ((unsigned char) *c >= 0x80)
-                        *c = '?';
-        return json_string(text);
 }
 
 /* A folder that loses one of these files came with the job, and goes with it. */
@@ -97,8 +82,8 @@ static int preview_folder(const UndoPreview *preview, const ClientFolder *f, jso
                         (void) json_object_set_new(future, f->name, json_null());
                         return 0;
                 }
-                if (json_object_set_new(files, edited[i].name, text_to_json(text)) < 0)
-                        return -EILSEQ;
+                /* A comment in such a file may have any encoding. */
+                json_set_string(files, edited[i].name, text_make_valid(text));
         }
         if (json_object_size(files) > 0)
                 (void) json_object_set(future, f->name, files); /* fails for a name that is not UTF-8 */

@@ -138,6 +138,8 @@ int main(int argc, char *argv[]) {
                 r = method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);
+        if (r >= 0)
+                r = json_check_text(answer, &why);
 
         result = make_result(r, answer, why);
         if (is_unit)

@@ -287,9 +287,7 @@ int call_run_unit(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(method_files_done) MethodFiles files = method_files(c->job, c->step, c->method);
         int r;
 
-        r = host_call_add(c->json, &(HostCall){ .host = c->address, .again = path_exists(files.request) != 0 });
-        if (r < 0)
-                return r;
+        host_call_add(c->json, &(HostCall){ .host = c->address, .again = path_exists(files.request) != 0 });
 
         r = find_earlier(c, &files, unit, ret, reterr);
         if (r != 0)

@@ -26,12 +26,12 @@ static ViewHost *add_view_host(View *v, const char *address) {
         return h;
 }
 
-int view_add_own_facts(View *v, const HostFacts *own) {
+void view_add_own_facts(View *v, const HostFacts *own) {
         ViewHost *h;
 
         h = add_view_host(v, "this host");
         h->this_host = true;
-        return host_facts_copy(own, &h->facts);
+        host_facts_copy(own, &h->facts);
 }
 
 /* The vendor's scripts run here and on the new nodes. Other members are asked only if this host is not one. */
@@ -50,7 +50,6 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
 static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         NightFacts *nights;
-        const json_t *json;
         int r;
 
         r = host_examine(h->client, CALL_TIMEOUT, &facts, NULL);
@@ -59,14 +58,12 @@ static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         if (r < 0 || !facts.nights)
                 return 0;
 
-        json = pool_take_json(&host->facts.pool, record_write(night_facts_type(), facts.nights));
         nights = pool_calloc(&host->facts.pool, 1, sizeof(NightFacts));
-        if (!json)
-                return -EILSEQ;
 
         host->facts.backup.nightly = facts.backup.nightly;
         host->facts.nights = nights;
-        return record_read(night_facts_type(), json, &host->facts.pool, nights, NULL);
+        record_copy(night_facts_type(), facts.nights, &host->facts.pool, nights);
+        return 0;
 }
 
 static int query_host(const Query *query) {
@@ -91,9 +88,7 @@ static int query_host(const Query *query) {
         }
 
         host->clock_skew = call_clock_skew((CallTimes){ sent, now_real() }, host->facts.time_usec);
-        r = host_facts_copy(&host->facts, h->facts);
-        if (r < 0)
-                return r;
+        host_facts_copy(&host->facts, h->facts);
 
         if (query->schedules && query->detail != DETAIL_EXAMINE) {
                 r = ask_for_schedules(h, host);

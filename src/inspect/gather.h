@@ -99,7 +99,7 @@ typedef enum HostDetail {
 int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) _must_check_;
 
 /* Adds this host alone, with facts that it has given before. */
-int view_add_own_facts(View *v, const HostFacts *own) _must_check_;
+void view_add_own_facts(View *v, const HostFacts *own);
 
 /* Appends the addresses of the members and, where no quorum answers, those that this host's config.yaml names. */
 void view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses);

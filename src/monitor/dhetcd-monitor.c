@@ -182,8 +182,7 @@ static int print_webhook(const char *host, Error **reterr) {
                 return r;
 
         text = job_notification(host, &job);
-        if (json_object_set_new(json, "text", json_string(text)) < 0)
-                return -EILSEQ;
+        json_set_string(json, "text", text_make_valid(text));
         if (json_dumpf(json, stdout, JSON_COMPACT) < 0 || fflush(stdout) == EOF)
                 return -EIO;
         return 0;

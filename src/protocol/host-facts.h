@@ -258,7 +258,7 @@ static inline bool host_facts_known(const HostFacts *f) {
 bool host_facts_data_is_known(const HostFacts *f);
 
 /* Replaces `to` with a copy. */
-int host_facts_copy(const HostFacts *from, HostFacts *to) _must_check_;
+void host_facts_copy(const HostFacts *from, HostFacts *to);
 
 /* Returns the path of the etcd binary, or NULL without a unit. The unit's program may be a wrapper. */
 static inline const char *host_facts_etcd(const HostFacts *f) {

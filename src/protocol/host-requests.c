@@ -187,8 +187,9 @@ DEFINE_RECORD(ManageUnitRequest, manage_unit_request,
         FIELD(alone.cluster),
         FIELD(alone.member));
 
-int host_call_add(json_t *request, const HostCall *call) {
-        return json_object_update_new(request, record_write(host_call_type(), call)) < 0 ? -EILSEQ : 0;
+void host_call_add(json_t *request, const HostCall *call) {
+        json_object_update_new(request, record_write(host_call_type(), call));
+        return;
 }
 
 void host_call_drop_private(json_t *request) {

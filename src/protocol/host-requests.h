@@ -40,7 +40,7 @@ typedef struct HostCall {
 DECLARE_RECORD_PART(HostCall, host_call);
 
 /* Adds the members of `call` that are set to a request. */
-int host_call_add(json_t *request, const HostCall *call) _must_check_;
+void host_call_add(json_t *request, const HostCall *call);
 /* Removes the members that only the called host may set. */
 void host_call_drop_private(json_t *request);
 uint64_t host_call_timeout(const HostCall *call);

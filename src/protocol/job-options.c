@@ -89,12 +89,12 @@ void job_options_done(JobOptions *options) {
         *options = (JobOptions){};
 }
 
-int job_options_set(JobOptions *options, const char *name, json_t *value) {
+void job_options_set(JobOptions *options, const char *name, json_t *value) {
         json_t *json = (json_t *) options->json ?: json_object();
-        int r = json_object_set_new(json, name, value);
 
+        json_object_set_new(json, name, value);
         *options = job_options_parse(json);
-        return r < 0 ? -EILSEQ : 0;
+        return;
 }
 
 void job_options_remove(JobOptions *options, const char *name) {

@@ -74,6 +74,6 @@ JobOptions job_options_parse(const json_t *json);
 JobOptions job_options_copy(const JobOptions *options);
 void job_options_done(JobOptions *options);
 
-/* Takes ownership of `value`. Returns -EILSEQ if that is NULL. */
-int job_options_set(JobOptions *options, const char *name, json_t *value) _must_check_;
+/* Takes ownership of `value`. */
+void job_options_set(JobOptions *options, const char *name, json_t *value);
 void job_options_remove(JobOptions *options, const char *name);

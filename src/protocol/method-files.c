@@ -6,6 +6,7 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 
@@ -46,9 +47,14 @@ int method_answer(const json_t *result, json_t **ret, Error **reterr) {
 }
 
 int method_write_fd(int fd, const json_t *v, Error **reterr) {
-        _cleanup_free_ char *text = v ? json_dumps(v, JSON_COMPACT) : NULL;
-        int r = text ? write_all(fd, text, strlen(text)) : -EILSEQ;
+        _cleanup_free_ char *text = NULL;
+        int r;
 
+        r = json_encode(v, JSON_COMPACT, &text, reterr);
+        if (r < 0)
+                return r;
+
+        r = write_all(fd, text, strlen(text));
         return r < 0 ? fail(reterr, r, "a message between processes cannot be written: %s", strerror(-r)) : 0;
 }
 

@@ -12,10 +12,8 @@ DEFINE_RECORD(TlsFacts, tls_facts,
         FIELD_RECORD(peer, port_facts));
 
 TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
-        const json_t *json = pool_take_json(pool, tls_facts_write(from));
         TlsFacts *copy = pool_calloc(pool, 1, sizeof(TlsFacts));
 
-        if (record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
-                return NULL;
+        record_copy(tls_facts_type(), from, pool, copy);
         return copy;
 }

@@ -76,8 +76,7 @@ int host_write_history(HostClient *h, const char *job, const History *present, c
                 .judged = true,
                 .verdict = verdict_to_string(verdict),
         });
-        if (host_call_add(request, &(HostCall){ .job = job }) < 0)
-                return -EILSEQ;
+        host_call_add(request, &(HostCall){ .job = job });
         return host_client_call(h, HOST_METHOD(WriteHistory), TAKE_PTR(request), CALL_TIMEOUT, NULL, reterr);
 }
 

@@ -21,11 +21,8 @@
 
 /* Adds the members of `call` to a method's arguments, which it takes. */
 static json_t *for_call(const HostCall *call, json_t *arguments) {
-        _cleanup_json_ json_t *all = arguments;
-
-        if (host_call_add(all, call) < 0)
-                return NULL;
-        return TAKE_PTR(all);
+        host_call_add(arguments, call);
+        return arguments;
 }
 
 /* The job and the step may each be NULL. */
@@ -170,7 +167,7 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
                 return host_client_bad_answer(h, "Settings", reterr);
 
         *ret = settings_answer_write(&answer);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,

@@ -29,11 +29,8 @@ static void advance(const FileTransfer *t, Position *p, size_t size) {
 static int exchange_part(HostClient *h, const FileTransfer *t, const Position *p, HostBytes *bytes, json_t **ret,
                          Error **reterr) {
         _cleanup_json_ json_t *request = t->request ? json_deep_copy(t->request) : json_object();
-        int r;
 
-        r = host_call_add(request, &(HostCall){ .job = t->job, .part = { p->done, p->total } });
-        if (r < 0)
-                return r;
+        host_call_add(request, &(HostCall){ .job = t->job, .part = { p->done, p->total } });
 
         return host_client_call_bytes(h, t->method, TAKE_PTR(request), bytes, t->timeout, ret, reterr);
 }

@@ -121,7 +121,7 @@ static int answer_request(void) {
         a.answer.notes = pool_texts(&a.answer.pool, a.notes);
 
         json = setup_answer_write(&a.answer);
-        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+        text = json_dumps(json, JSON_COMPACT);
         if (!text)
                 return EXIT_FAILURE;
 

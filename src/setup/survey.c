@@ -65,7 +65,6 @@ static int find_settings(Action *a, Error **reterr) {
 }
 
 static int find_recipients(SetupAnswer *answer, Error **reterr) {
-        _cleanup_json_ json_t *as_text = NULL;
         char *notify;
         int r;
 
@@ -77,8 +76,7 @@ static int find_recipients(SetupAnswer *answer, Error **reterr) {
 
         pool_take(&answer->pool, notify);
 
-        as_text = json_string(notify);
-        if (!as_text)
+        if (!text_is_utf8(notify))
                 return fail(reterr, -EILSEQ, NOTIFY_CONF " is not UTF-8", advise_text("Save it as UTF-8"));
 
         answer->survey->notify = notify;

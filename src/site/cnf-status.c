@@ -65,9 +65,8 @@ static int ask_next_host(Work *w, char *const *hosts) {
                 if (r == 0)
                         (void) (install_query_addresses(w, *host, &by_login) < 0);
 
-                if (json_object_set_new(installer_state(w)->host_addresses, *host,
-                                        json_from_strv(facts.addresses ?: by_login)) < 0)
-                        return -EILSEQ;
+                json_object_set_new_nocheck(installer_state(w)->host_addresses, *host,
+                                            json_from_strv(facts.addresses ?: by_login));
                 return 1;
         }
         return 0;

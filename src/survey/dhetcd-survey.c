@@ -60,10 +60,9 @@ static void owners_done(Owners *owners) {
 }
 
 static void add_folder(Owners *owners, Account account, const char *name) {
-        _cleanup_json_ json_t *text = json_string(name);
         size_t i = 0;
 
-        if (!text) /* no etcd user has a name that is not UTF-8 */
+        if (!text_is_utf8(name)) /* no etcd user has a name that is not UTF-8 */
                 return;
 
         while (i < owners->n && owners->items[i].account.uid != account.uid)
@@ -109,7 +108,7 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
 
         r = list_folders(request->clients, &owners, &why);
         if (r < 0 && answer_add_failure(answer, "the client directories", r, why) < 0)
-                return -EILSEQ;
+                return -EBADMSG;
 
         tasks->deadline = now_boot() + SURVEY_USEC_FOR(owners.n_folders);
         r = login_turn_prepare(tasks->deadline);

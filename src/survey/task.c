@@ -101,7 +101,7 @@ static int run_child(const Tasks *tasks, const Task *task, Account account, Task
 
         r = run_as(account, run, request, &answer, &why);
         result = r < 0 ? failure_write(task->what, r, why) : survey_answer_write(&answer);
-        text = result ? json_dumps(result, JSON_COMPACT) : NULL;
+        text = json_dumps(result, JSON_COMPACT);
         return text && write_all(STDOUT_FILENO, text, strlen(text)) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -165,9 +165,6 @@ static int merge(json_t *answer, json_t *part) {
 
 int answer_add_failure(json_t *answer, const char *what, int error, const Error *why) {
         _cleanup_json_ json_t *part = failure_write(what, error, why);
-
-        if (!part)
-                return -EILSEQ;
 
         return merge(answer, part);
 }

@@ -75,12 +75,12 @@ static const char *diff_contents(Diff *d, const TreeEntry *a, const TreeEntry *b
 
 /* ---- differences ---- */
 
-static int append_change(json_t *list, const FileChange *change) {
-        return json_array_append_new(list, record_write(file_change_type(), change)) < 0 ? -EILSEQ : 0;
+static void append_change(json_t *list, const FileChange *change) {
+        json_array_append_new(list, record_write(file_change_type(), change));
 }
 
 /* Paths that differ alike are one entry of the list. */
-static int add_diff_entry(Diff *d, const char *path, const char *what, const char *diff) {
+static void add_diff_entry(Diff *d, const char *path, const char *what, const char *diff) {
         _cleanup_json_ json_t *name = json_string(path) ?: json_string("a file whose name is not UTF-8");
         char *paths[] = { (char *) json_string_value(name), NULL };
         json_t *entry;
@@ -89,18 +89,18 @@ static int add_diff_entry(Diff *d, const char *path, const char *what, const cha
         json_array_foreach (d->list, i, entry)
                 if (streq(json_get_string(entry, "what"), what) && streq(json_get_string(entry, "diff"), diff)) {
                         json_array_append(json_object_get(entry, "paths"), name);
-                        return 0;
+                        return;
                 }
         d->size += diff ? strlen(diff) : 0;
-        return append_change(d->list, &(FileChange){ .what = what, .paths = paths, .diff = diff });
+        append_change(d->list, &(FileChange){ .what = what, .paths = paths, .diff = diff });
 }
 
-static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
+static void compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
         const char *what = tree_file_change(a, b);
 
         if (!what || ++d->paths > PATHS_MAX)
-                return 0;
-        return add_diff_entry(d, (a ?: b)->path, what, diff_contents(d, a, b));
+                return;
+        add_diff_entry(d, (a ?: b)->path, what, diff_contents(d, a, b));
 }
 
 int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret, Error **reterr) {
@@ -111,18 +111,19 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
         size_t at[2] = { 0, 0 };
         const TreeEntry *a, *b;
 
-        if (r >= 0)
-                r = snapshot_load(after, &now, NULL, reterr);
-        while (r >= 0 && tree_next(then, now, at, &a, &b))
-                r = compare(&d, a, b);
-        free(d.last_hunks);
         if (r < 0)
                 return r;
+        r = snapshot_load(after, &now, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        while (tree_next(then, now, at, &a, &b))
+                compare(&d, a, b);
+        free(d.last_hunks);
         if (d.paths > PATHS_MAX) {
                 _cleanup_free_ char *more = format("%zu more files", d.paths - PATHS_MAX);
 
-                if (append_change(list, &(FileChange){ .what = more }) < 0)
-                        return -EILSEQ;
+                append_change(list, &(FileChange){ .what = more });
         }
         *ret = TAKE_PTR(list);
         return 0;

@@ -108,12 +108,13 @@ static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {
 
 static int write_info(const char *path, const Tree *t, char *const *roots, const char *note, uint64_t sequence,
                       char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
-        _cleanup_json_ json_t *json = NULL, *stored = NULL, *list = json_from_strv(roots), *contents = json_array();
+        _cleanup_json_ json_t *json = NULL, *stored = NULL, *contents = json_array();
         _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL, *omitted = NULL;
         int r;
 
-        if (!list)
-                return fail(reterr, -EINVAL, "a path of %s is not UTF-8", path);
+        STRV_FOREACH (root, roots)
+                if (!text_is_utf8(*root))
+                        return fail(reterr, -EINVAL, "the path %s is not UTF-8", *root);
 
         tree_digest(t, ret_digest);
 
@@ -132,10 +133,10 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
                                                     .sequence = sequence,
                                                     .roots = roots,
                                                     .contents = contents });
-        stored = json ? record_with_format(json) : NULL;
-        text = stored ? json_dumps(stored, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
-        if (!text)
-                return -EILSEQ;
+        stored = record_with_format(json);
+        r = json_encode(stored, JSON_INDENT(1) | JSON_SORT_KEYS, &text, reterr);
+        if (r < 0)
+                return r;
 
         r = write_file_durable(file, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
         if (r < 0)
@@ -308,13 +309,14 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, Err
 int snapshot_take_in_place(const char *path, char *const *roots, const InPlace *in_place, Error **reterr) {
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ char *note = NULL;
+        int r;
 
         assert(in_place && in_place->displaced);
 
         json = in_place_write(in_place);
-        note = json ? json_dumps(json, JSON_COMPACT) : NULL;
-        if (!note)
-                return -EILSEQ;
+        r = json_encode(json, JSON_COMPACT, &note, reterr);
+        if (r < 0)
+                return r;
 
         return store_made(path, "", roots, note, reterr);
 }

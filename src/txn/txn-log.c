@@ -354,13 +354,14 @@ static bool same_text(const char *recorded, const Error *error) {
 
 /* The bytes of a record without its sum: everything up to the closing brace. */
 static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fields, json_t **ret_record,
-                       char **ret_body) {
+                       char **ret_body, Error **reterr) {
         _cleanup_json_ json_t *record = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         TxnRecord next = fields ? *fields : (TxnRecord){};
         char *body;
         char boot_text[SD_ID128_STRING_MAX];
         sd_id128_t boot;
+        int r;
 
         next.seq = (int64_t) l->records->n_items + 1;
         next.texts.type = type_names[type];
@@ -372,12 +373,11 @@ static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fie
         store_errors(&next, &pool);
 
         record = record_write(txn_record_type(), &next);
-        if (!record)
-                return -EILSEQ;
-        body = json_dumps(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER);
+        r = json_encode(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER, &body, reterr);
+        if (r < 0)
+                return r;
+
         (void) json_object_del(record, "format");
-        if (!body)
-                return -EILSEQ;
 
         body[strlen(body) - 1] = '\0';
         *ret_body = body;
@@ -394,7 +394,7 @@ int txn_log_append(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error
         if (l->torn && cut_torn_end(l) < 0)
                 return fail(reterr, -EIO, "%s: an earlier write failed, so no further records are accepted", l->path);
 
-        r = format_body(l, type, fields, &record, &body);
+        r = format_body(l, type, fields, &record, &body, reterr);
         if (r < 0)
                 return r;
         chain_sum(l->sum, body, strlen(body), sum);

@@ -93,8 +93,6 @@ Txn *txn_free(Txn *t) {
 int txn_remember(Txn *t, const char *key, json_t *value, const Error *error, Error **reterr) {
         _cleanup_json_ json_t *owned = value;
 
-        if (!key || !owned)
-                return -EILSEQ;
         return txn_log_append(t->log, TXN_RECORD_NOTE, &(TxnRecord){ .key = key, .value = owned, .of_note = error },
                               reterr);
 }

@@ -115,11 +115,11 @@ static void test_summary(void **state) {
         };
         _cleanup_free_ char *text = NULL;
 
-        assert_int_equal(account_add_client_servers(&view), 0);
+        account_add_client_servers(&view);
         assert_int_equal(view.n_account, 0);
 
         view.record.state = "succeeded";
-        assert_int_equal(account_add_client_servers(&view), 0);
+        account_add_client_servers(&view);
         text = job_view_account_text(&view);
         assert_string_equal(text, "Warning: 10.0.0.4 and 10.0.0.8 cannot connect to etcd at " SECOND " and " THIRD
                                   ", and may lose etcd if another member fails\n"
@@ -201,7 +201,7 @@ static void test_tolerance_is_qualified(void **state) {
                 _cleanup_free_ char *text = NULL;
 
                 account_add_tolerance(&view);
-                assert_int_equal(account_add_client_servers(&view), 0);
+                account_add_client_servers(&view);
                 text = job_view_account_text(&view);
                 assert_string_equal(text, cases[i].text);
         }

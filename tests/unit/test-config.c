@@ -294,6 +294,21 @@ static void test_lines_as_for_systemd(void **state) {
         assert_string_equal(c->script_write_paths, "/a /b /c");
 }
 
+static void test_latin_1(void **state) {
+        _cleanup_(config_freep) Config *c = NULL, *rejected = NULL;
+        _cleanup_strv_ char **warnings = NULL;
+        _cleanup_free_ Error *why = NULL;
+
+        put("dhetcd.conf", "# caf\xe9\n[scripts]\nWritePaths=/caf\xc3\xa9 # caf\xe9\nCaf\xe9=1\n");
+        assert_int_equal(config_load(dir, &c, &warnings, NULL), 0);
+        assert_string_equal(c->script_write_paths, "/caf\xc3\xa9");
+        assert_non_null(strstr(warnings[0], "ignored: [scripts] Caf?"));
+
+        put("dhetcd.conf", "[scripts]\nWritePaths=/caf\xe9\n");
+        assert_true(config_load(dir, &rejected, NULL, &why) < 0);
+        assert_non_null(strstr(text_of(why), "dhetcd.conf:2: WritePaths= has a value that is not UTF-8"));
+}
+
 static void test_dropped_value_is_noted(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
@@ -434,6 +449,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_lists_and_line_ends, setup, teardown),
                 cmocka_unit_test(test_values_as_for_systemd),
                 cmocka_unit_test_setup_teardown(test_lines_as_for_systemd, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_latin_1, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_dropped_value_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_unknown_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_wrong_values, setup, teardown),

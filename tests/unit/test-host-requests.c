@@ -90,10 +90,6 @@ static void test_arguments_of_another_method_are_ignored(void **state) {
         assert_string_equal(got.manage_unit.verb, "stop");
 }
 
-static void test_a_string_that_is_not_utf8(void **state) {
-        assert_null(unlock_request_write(&(UnlockRequest){ .outcome = "\xff" }));
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_what_is_written_is_read),
@@ -102,7 +98,6 @@ int main(void) {
                 cmocka_unit_test(test_unknown_argument_is_ignored),
                 cmocka_unit_test(test_wrong_types_are_refused),
                 cmocka_unit_test(test_arguments_of_another_method_are_ignored),
-                cmocka_unit_test(test_a_string_that_is_not_utf8),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,10 +70,8 @@ static void test_typed_options_are_kept(void **state) {
                         if (!option->help)
                                 continue;
 
-                        assert_int_equal(job_options_set(&options, option->name,
-                                                         option->type == 'b' ? json_true()
-                                                                             : json_string(option->values[1] ?: "x")),
-                                         0);
+                        job_options_set(&options, option->name,
+                                        option->type == 'b' ? json_true() : json_string(option->values[1] ?: "x"));
                         command = job_command(&(JobCommand){ kind->name, options });
                         if (!strstr(command, option->name))
                                 fail_msg("\"%s\" lacks --%s", command, option->name);

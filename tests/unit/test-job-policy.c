@@ -198,7 +198,7 @@ static void test_displaced(void **state) {
         Job *stuck = make(&q, "add", JOB_STUCK), *rescue = make(&q, "rescue", JOB_RUNNING);
 
         assert_null(job_displaced_by(&q, rescue, TXN_SUCCEEDED));
-        assert_int_equal(job_options_set(&rescue->options, "job", json_string(ID)), 0);
+        job_options_set(&rescue->options, "job", json_string(ID));
         for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
                 assert_ptr_equal(job_displaced_by(&q, rescue, log),
                                  log == TXN_SUCCEEDED || log == TXN_FAILED ? stuck : NULL);

@@ -2,7 +2,10 @@
 
 #include "test-util.h"
 
+#include "basic/advice.h"
 #include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/problem.h"
 #include "basic/record.h"
 #include "basic/string-util.h"
 
@@ -158,7 +161,38 @@ static void test_writer(void **state) {
 
         assert_true(json_equal(json_object_get(json, "map"), map));
         assert_ptr_not_equal(json_object_get(json, "map"), map);
-        assert_null(whole_write(&(Whole){ .text = "\xff" }));
+}
+
+/* Text that no reader has checked survives a copy byte for byte, but never leaves the process. */
+static void test_text_that_is_not_utf8(void **state) {
+        _cleanup_json_ json_t *json = whole_write(&(Whole){ .text = "secr\xe9t" }), *list = json_object(),
+                              *map = JSON_STRINGS("caf\xe9", "x");
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ Error *why = NULL, *in_list = NULL, *in_key = NULL;
+        _cleanup_free_ char *text = NULL;
+        Whole copy;
+
+        record_copy(whole_type(), &(Whole){ .text = "secr\xe9t", .flat.name = "x" }, &pool, &copy);
+        assert_string_equal(copy.text, "secr\xe9t");
+
+        assert_int_equal(json_encode(json, JSON_COMPACT, &text, &why), -EILSEQ);
+        assert_null(text);
+        assert_string_equal(text_of(why), "the value of \"the-text\" is not UTF-8");
+
+        json_object_set_new(list, "paths", json_from_strv((char *[]){ (char[]){ "/a" }, (char[]){ "/\xff" }, NULL }));
+        assert_int_equal(json_encode(list, JSON_ENSURE_ASCII, &text, &in_list), -EILSEQ);
+        assert_string_equal(text_of(in_list), "the value of \"paths\" is not UTF-8");
+
+        assert_int_equal(json_encode(map, 0, &text, &in_key), -EILSEQ);
+        assert_string_equal(text_of(in_key), "the name \"caf?\" is not UTF-8");
+}
+
+static void test_error_is_always_utf8(void **state) {
+        _cleanup_free_ Error *error = error_new("%s is missing", "/caf\xe9/\xc3\xa4", advise_text("Create %s", "\xff"));
+        _cleanup_json_ json_t *json = record_write(problem_type(), error);
+
+        assert_string_equal(error->reasons[0].text, "/caf?/\xc3\xa4 is missing");
+        assert_int_equal(json_check_text(json, NULL), 0);
 }
 
 static const json_t *look_up(const void *source, const char *key) {
@@ -206,6 +240,8 @@ int main(void) {
                 cmocka_unit_test(test_empty_is_not_absent),
                 cmocka_unit_test(test_invalid),
                 cmocka_unit_test(test_writer),
+                cmocka_unit_test(test_text_that_is_not_utf8),
+                cmocka_unit_test(test_error_is_always_utf8),
                 cmocka_unit_test(test_single_members),
                 cmocka_unit_test(test_file),
         };

@@ -2,9 +2,10 @@
 
 #include "site.h"
 
-#include "basic/config-lists.h"
 #include "basic/advice.h"
+#include "basic/config-lists.h"
 #include "basic/firewall.h"
+#include "basic/json-file.h"
 #include "basic/node-name.h"
 #include "cli/cli.h"
 
@@ -40,12 +41,13 @@ SiteHost *site_find(Site *site, const char *address) {
 
 static int send_request(Session *session, const SetupRequest *request, SetupAnswer *ret, Error **reterr) {
         _cleanup_json_ json_t *sent = setup_request_write(request), *json = NULL;
-        _cleanup_free_ char *text = sent ? json_dumps(sent, JSON_COMPACT) : NULL, *output = NULL;
+        _cleanup_free_ char *text = NULL, *output = NULL;
         const char *line;
         int r;
 
-        if (!text)
-                return fail(reterr, -EILSEQ, "the settings cannot be sent", advise_text("Check that they are UTF-8"));
+        r = json_encode(sent, JSON_COMPACT, &text, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the settings cannot be sent");
 
         r = session_run(session, "request", text, strlen(text), REQUEST_SECONDS, &output, reterr);
         if (r < 0)

@@ -117,8 +117,7 @@ static int show_backup_rows(BackupRows *rows) {
 
         qsort(rows->items, rows->n_items, sizeof(BackupRow), compare_backup_rows);
         FOREACH_ITEM (row, rows, items)
-                if (json_array_append_new(list, record_write(backup_row_type(), row)) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(list, record_write(backup_row_type(), row));
 
         pager_open();
         if (args.json != JSON_OFF)

@@ -9,6 +9,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "request-paths.h"
 #include "cli/waiting.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
@@ -99,8 +100,7 @@ static int request_stream(const char *name) {
                 return EXIT_FAILED;
         }
 
-        request_set("from-snapshot", json_string(spooled.path));
-        return args.options.backup ? EXIT_DONE : client_fail(-EILSEQ);
+        return request_set_path("from-snapshot", spooled.path);
 }
 
 int request_backup(const char *name) {
@@ -121,8 +121,7 @@ int request_backup(const char *name) {
                 }
         }
 
-        request_set("from-snapshot", json_string(real ?: name));
-        return args.options.backup ? EXIT_DONE : client_fail(-EILSEQ);
+        return request_set_path("from-snapshot", real ?: name);
 }
 
 int request_backup_and_job(const char *verb, char **words) {

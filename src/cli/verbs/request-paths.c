@@ -10,6 +10,16 @@
 #include "kinds/kinds.h"
 
 /* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
+int request_set_path(const char *name, const char *path) {
+        if (!text_is_utf8(path)) {
+                say_error("The path %s is not UTF-8", path);
+                return EXIT_FAILED;
+        }
+
+        request_set(name, json_string(path));
+        return EXIT_DONE;
+}
+
 int request_path(const char *name, const char *path) {
         _cleanup_free_ char *real = realpath(path, NULL);
 
@@ -17,8 +27,7 @@ int request_path(const char *name, const char *path) {
                 fprintf(stderr, "dhetcd: %s: %s\n", path, strerror(errno));
                 return EXIT_FAILED;
         }
-        request_set(name, json_string(real ?: path));
-        return EXIT_DONE;
+        return request_set_path(name, real ?: path);
 }
 
 int request_select_kind(const JobKind **kind) {
@@ -56,8 +65,8 @@ int request_installer(const JobKind *kind) {
                 return EXIT_USAGE;
         }
 
-        if (socket)
-                request_set("ssh-agent", json_string(socket));
+        if (socket && request_set_path("ssh-agent", socket) != EXIT_DONE)
+                return EXIT_FAILED;
         return request_path("installer-dir", args.installer_dir);
 }
 

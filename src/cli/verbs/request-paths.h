@@ -5,6 +5,9 @@
 
 #include "protocol/job-kind.h"
 
+/* Sets the option to a resolved path. A link or the working directory may have added text that is not UTF-8. */
+int request_set_path(const char *name, const char *path);
+
 /* What the daemon is to open: an absolute path without symlinks. */
 int request_path(const char *name, const char *path);
 

@@ -112,12 +112,12 @@ static bool cluster_is_healthy(const ClusterStatus *cluster) {
         return true;
 }
 
-int cluster_print(const ClusterStatus *cluster, bool brief) {
+void cluster_print(const ClusterStatus *cluster, bool brief) {
         _cleanup_json_ json_t *rows = json_array();
 
         if (brief && cluster_is_healthy(cluster)) {
                 print_cluster_summary(cluster);
-                return EXIT_DONE;
+                return;
         }
 
         FOREACH_ITEM (member, cluster, members) {
@@ -125,8 +125,7 @@ int cluster_print(const ClusterStatus *cluster, bool brief) {
 
                 if (!row.answers)
                         row.figures = NULL;
-                if (json_array_append_new(rows, record_write(member_status_type(), &row)) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(rows, record_write(member_status_type(), &row));
         }
 
         table_show(columns, ELEMENTSOF(columns), rows);
@@ -135,7 +134,6 @@ int cluster_print(const ClusterStatus *cluster, bool brief) {
         print_list_source(cluster);
         print_first_expiry(cluster);
         print_cluster_summary(cluster);
-        return EXIT_DONE;
 }
 
 int verb_cluster(int argc, char **argv) {
@@ -154,7 +152,7 @@ int verb_cluster(int argc, char **argv) {
         if (args.json != JSON_OFF)
                 k = print_json(json_object_get(json, "cluster"));
         else
-                k = cluster_print(answer.cluster, /* brief= */ false);
+                cluster_print(answer.cluster, /* brief= */ false);
         if (k != EXIT_DONE)
                 return k;
 

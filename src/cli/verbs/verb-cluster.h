@@ -5,4 +5,4 @@
 #include "protocol/probe.h"
 
 /* Prints the table of members, and a summary. `brief` omits the table if all is well. Returns an exit code. */
-int cluster_print(const ClusterStatus *cluster, bool brief);
+void cluster_print(const ClusterStatus *cluster, bool brief);

@@ -57,6 +57,10 @@ static int open_file(const char *path, CnfFile *ret) {
         ret->path = realpath(path, NULL);
         if (!ret->path)
                 return errno == ENOENT ? say_absent(path) : say_failed(path, "cannot be read", -errno, NULL);
+        if (args.json != JSON_OFF && !text_is_utf8(ret->path)) {
+                say_error("The path %s is not UTF-8", ret->path);
+                return EXIT_FAILED;
+        }
         r = read_file(ret->path, CNF_SIZE_MAX, /* follow= */ false, &ret->data, &ret->size);
         if (r < 0) {
                 r = fail_to_read(&why, r, ret->path, CNF_SIZE_MAX);
@@ -139,11 +143,10 @@ static int print_result(const CnfFile *f, const char *diff, const char *backup) 
         _cleanup_json_ json_t *v = NULL;
 
         if (args.json != JSON_OFF) {
-                v = json_pack("{s:s, s:b, s:s, s:s?}", "path", f->path, "changed", backup != NULL, "diff", diff,
-                              "backup", backup);
-                /* A diff that is no UTF-8 cannot be JSON. */
-                v = v ?: json_pack("{s:s, s:b, s:s?}", "path", f->path, "changed", backup != NULL, "backup", backup);
-                return v ? print_json(v) : client_fail(-EILSEQ);
+                /* An altered diff would not apply, so one that is not UTF-8 is omitted. */
+                v = json_pack("{s:s, s:b, s:s*, s:s?}", "path", f->path, "changed", backup != NULL, "diff",
+                              text_is_utf8(diff) ? diff : NULL, "backup", backup);
+                return print_json(v);
         }
         if (args.quiet)
                 return EXIT_DONE;
@@ -271,7 +274,7 @@ static int show_json(const CnfFile *f, const CnfNodes *resolved) {
                 (void) json_array_append_new(nodes, node_to_json(f->cnf, resolved->items + i));
         v = json_pack("{s:s, s:O, s:s?, s:b, s:o}", "path", f->path, "nodes", nodes, "host_key", f->cnf->host_key,
                       "generated", cluster_cnf_has_generated(f->cnf), "findings", findings_to_json(f->cnf));
-        return v ? print_json(v) : client_fail(-EILSEQ);
+        return print_json(v);
 }
 
 static void print_fix(FILE *f, const char *sed, const char *path) {
@@ -323,8 +326,7 @@ static int show_cnf_file(const CnfFile *f) {
                                 (void) json_array_append_new(others, json_string(role));
                 (void) json_object_set_new(row, "roles", others);
                 (void) json_object_set_new(row, "etcd", json_string(yes_no(cluster_cnf_is_etcd(c, n))));
-                if (json_array_append_new(rows, row) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(rows, row);
         }
         table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend && cluster_cnf_has_generated(c))

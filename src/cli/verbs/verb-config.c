@@ -21,7 +21,8 @@ static int print_key(void *userdata, const char *section, const char *name, cons
                 json_t *entry =
                         json_pack("{ss ss ss ss?}", "section", section, "key", name, "value", value, "source", source);
 
-                return json_array_append_new(p->array, entry) < 0 ? -EILSEQ : 0;
+                json_array_append_new(p->array, entry);
+                return 0;
         }
         if (!streq(p->section, section))
                 printf("%s[%s]\n", p->section ? "\n" : "", section);

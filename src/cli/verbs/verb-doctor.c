@@ -102,14 +102,13 @@ static void print_findings_summary(const DoctorAnswer *answer) {
                        fixable);
 }
 
-static int print_findings(const DoctorAnswer *answer) {
+static void print_findings(const DoctorAnswer *answer) {
         bool any = answer->n_findings > 0;
         _cleanup_json_ json_t *rows = json_array();
 
         FOREACH_ITEM (f, answer, findings)
-                if (find_in_row(answer, f, answer->findings) == f &&
-                    json_array_append_new(rows, finding_record_write(f)) < 0)
-                        return client_fail(-EILSEQ);
+                if (find_in_row(answer, f, answer->findings) == f)
+                        json_array_append_new(rows, finding_record_write(f));
         if (any)
                 table_show(columns, ELEMENTSOF(columns), rows);
 
@@ -119,7 +118,6 @@ static int print_findings(const DoctorAnswer *answer) {
         if (any)
                 putchar('\n');
         print_findings_summary(answer);
-        return EXIT_DONE;
 }
 
 static void print_backup_age(const NewestBackup *backup) {
@@ -143,12 +141,12 @@ static int request_findings(sd_bus *bus, DoctorAnswer *ret, json_t **ret_json) {
 }
 
 static int show_findings(const DoctorAnswer *answer, const json_t *json) {
-        int k;
+        int k = EXIT_DONE;
 
         if (args.json != JSON_OFF)
                 k = print_json(json_object_get(json, "findings"));
         else
-                k = print_findings(answer);
+                print_findings(answer);
         if (k != EXIT_DONE)
                 return k;
 
@@ -162,7 +160,7 @@ static int fix(sd_bus *bus, const DoctorAnswer *before) {
         int k;
 
         if (args.json == JSON_OFF && !args.quiet)
-                (void) print_findings(before);
+                print_findings(before);
 
         k = start_job(bus, "repair", NULL);
         if (k != EXIT_DONE || args.json != JSON_OFF || !args.block)

@@ -78,8 +78,7 @@ int verb_history(int argc, char **argv) {
                 return print_json(json);
 
         FOREACH_ITEM (change, &changes, items)
-                if (json_array_append_new(rows, change_to_row(change)) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(rows, change_to_row(change));
 
         if (width > 0 && width < NARROW_WIDTH)
                 table_show(narrow_columns, ELEMENTSOF(narrow_columns), rows);

@@ -27,7 +27,8 @@ static int print_schedules_section(sd_bus *bus) {
         if (k != EXIT_DONE || schedules.n_items == 0)
                 return k;
         printf("\n");
-        return schedules_print(&schedules);
+        schedules_print(&schedules);
+        return EXIT_DONE;
 }
 
 static json_t *job_to_row(const JobEntry *job) {
@@ -39,18 +40,16 @@ static json_t *job_to_row(const JobEntry *job) {
                          json_from_strv(job->nodes), "text", job->cause ?: job->text);
 }
 
-static int print_jobs(const JobList *jobs) {
+static void print_jobs(const JobList *jobs) {
         _cleanup_json_ json_t *rows = json_array();
         size_t n = jobs->n_items;
 
         FOREACH_ITEM (job, jobs, items)
-                if (json_array_append_new(rows, job_to_row(job)) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(rows, job_to_row(job));
 
         table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)
                 printf("\n%zu job%s.%s\n", n, n == 1 ? "" : "s", n > 0 ? " For details: dhetcd show JOB" : "");
-        return EXIT_DONE;
 }
 
 int verb_list(int argc, char **argv) {
@@ -68,6 +67,6 @@ int verb_list(int argc, char **argv) {
         pager_open();
         if (args.json != JSON_OFF)
                 return print_json(json);
-        k = print_jobs(&jobs);
-        return k == EXIT_DONE ? print_schedules_section(bus) : k;
+        print_jobs(&jobs);
+        return print_schedules_section(bus);
 }

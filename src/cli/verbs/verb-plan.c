@@ -132,18 +132,16 @@ static void print_totals(const Forecast *forecast) {
                        forecast->members_after == 1 ? "" : "s");
 }
 
-static int print_planned_steps(const PlanAnswer *v) {
+static void print_planned_steps(const PlanAnswer *v) {
         const Forecast *forecast = v->forecast;
         _cleanup_json_ json_t *rows = json_array();
 
         FOREACH_ITEM (s, forecast, steps)
-                if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(rows, step_to_row(s, count_hosts(forecast)));
         table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
         print_footnotes(forecast);
         print_totals(forecast);
-        return EXIT_DONE;
 }
 
 void print_pending_changes(const CnfChange *changes, size_t n) {
@@ -194,33 +192,33 @@ static bool would_wait(const char *kind) {
         return !args.options.no_wait && job_kind_from_string(kind)->queues;
 }
 
-static int print_plan(const char *kind, const PlanAnswer *v, const char *running, PlanUse use) {
+static void print_plan(const char *kind, const PlanAnswer *v, const char *running, PlanUse use) {
         const ClusterStatus *cluster = v->cluster;
-        int k = EXIT_DONE;
 
         if (cluster)
-                k = cluster_print(cluster, /* brief= */ true);
+                cluster_print(cluster, /* brief= */ true);
         putchar('\n');
         print_pending_changes(v->pending_changes, v->n_pending_changes);
-        if (k == EXIT_DONE && !v->refused)
-                k = print_planned_steps(v);
+        if (!v->refused)
+                print_planned_steps(v);
         print_hazards(v);
         if (*running)
                 printf("Job %s is running, so this one would %s.\n", running,
                        would_wait(kind) ? "wait for its turn" : "be refused (exit code 75)");
         if (use == PLAN_SHOW && args.legend && !v->refused)
                 print_command(kind, v);
-        return k;
 }
 
 static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, const char *running, PlanUse use) {
         bool refused = v->refused;
-        int k;
+        int k = EXIT_DONE;
 
         if (use != PLAN_ASK)
                 pager_open();
-        k = args.json != JSON_OFF ? print_json(json) : args.quiet ? EXIT_DONE : print_plan(kind, v, running, use);
-
+        if (args.json != JSON_OFF)
+                k = print_json(json);
+        else if (!args.quiet)
+                print_plan(kind, v, running, use);
         if (k != EXIT_DONE)
                 return k;
         if (refused && args.json == JSON_OFF) {

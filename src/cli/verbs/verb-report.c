@@ -50,8 +50,7 @@ static void collect_line(void *userdata, const JournalLine *l) {
 static int print_report_json(json_t *collected, const Report *report) {
         _cleanup_json_ json_t *all = report_write(report);
 
-        if (json_object_update_missing(collected, all) < 0)
-                return client_fail(-EILSEQ);
+        json_object_update_missing(collected, all);
         return print_json(collected);
 }
 
@@ -84,8 +83,6 @@ int verb_report(int argc, char **argv) {
                         strerror(-r));
         changes = client_get_changes(bus, &view);
         data = json_pack("{sO sO sO*}", "job", job, "lines", lines, "changes", changes);
-        if (!data)
-                return client_fail(-EILSEQ);
 
         k = client_read_record(data, report_type(), &report);
         if (k != EXIT_DONE)

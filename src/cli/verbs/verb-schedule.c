@@ -365,7 +365,7 @@ static void print_remarks(const ScheduleEntry *entry) {
                        SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
 }
 
-int schedules_print(const ScheduleList *schedules) {
+void schedules_print(const ScheduleList *schedules) {
         static const Column columns[] = {
                 { "NEXT", "next_usec", CELL_DAY },
                 { "ON", "on" },
@@ -375,9 +375,6 @@ int schedules_print(const ScheduleList *schedules) {
                 { "REASON", "reason" },
         };
         _cleanup_json_ json_t *rows = record_write_array(schedule_list_type(), schedules);
-
-        if (!rows)
-                return client_fail(-EILSEQ);
 
         FOREACH_ITEM (entry, schedules, items) {
                 json_t *row = json_array_get(rows, (size_t) (entry - schedules->items));
@@ -396,7 +393,6 @@ int schedules_print(const ScheduleList *schedules) {
                         print_fault(entry, &timer_persistent);
                 print_fault(entry, timer_fault_find(entry->fault));
         }
-        return EXIT_DONE;
 }
 
 static int list_schedules(void) {
@@ -408,7 +404,11 @@ static int list_schedules(void) {
         if (k != EXIT_DONE)
                 return k;
         pager_open();
-        return args.json != JSON_OFF ? print_json(array) : schedules_print(&schedules);
+        if (args.json != JSON_OFF)
+                return print_json(array);
+
+        schedules_print(&schedules);
+        return EXIT_DONE;
 }
 
 static int unschedule(sd_bus *bus, const char *node) {
@@ -417,7 +417,7 @@ static int unschedule(sd_bus *bus, const char *node) {
 
         if (k != EXIT_DONE)
                 return k;
-        return sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-EILSEQ) : client_call(bus, call, NULL);
+        return sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-EINVAL) : client_call(bus, call, NULL);
 }
 
 /* Removes the node's stored schedule, and disarms the admin's timers of all its nodes. */
@@ -555,7 +555,7 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (k != EXIT_DONE)
                 return k;
         if (sd_bus_message_append_basic(call, 's', node) < 0)
-                return client_fail(-EILSEQ);
+                return client_fail(-EINVAL);
 
         k = client_call_string(bus, call, &job);
         if (k != EXIT_DONE)

@@ -8,7 +8,7 @@
 #include "protocol/schedule.h"
 
 int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json);
-int schedules_print(const ScheduleList *schedules);
+void schedules_print(const ScheduleList *schedules);
 
 /* What dhetcd-scheduled@.service does: if a date of the schedule of this node is due, its job is made and followed. */
 int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node);

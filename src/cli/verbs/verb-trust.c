@@ -269,8 +269,7 @@ static int add_result(const Trust *t, const KnownKeys *keys, bool changed) {
                 (void) json_array_append_new(array, json_pack("{s:s, s:s}", "type", keys->items[i].type, "fingerprint",
                                                               keys->items[i].fingerprint));
         v = json_pack("{s:s, s:b, s:O}", "host", t->address, "changed", (int) changed, "keys", array);
-        if (json_array_append(t->results, v) < 0)
-                return client_fail(-EILSEQ);
+        json_array_append(t->results, v);
         return EXIT_DONE;
 }
 
@@ -368,10 +367,8 @@ static int list_file(const char *path, json_t *array) {
                 const KnownKey *k = keys.items + i;
                 const char *marker = k->revoked ? "revoked" : k->authority ? "authority" : "key";
 
-                if (json_array_append_new(array,
-                                          json_pack("{s:s, s:s, s:s, s:s, s:s}", "host", k->hosts, "type", k->type,
-                                                    "fingerprint", k->fingerprint, "is", marker, "file", path)) < 0)
-                        return client_fail(-EILSEQ);
+                json_array_append_new(array, JSON_STRINGS("host", text_make_valid(k->hosts), "type", k->type,
+                                                          "fingerprint", k->fingerprint, "is", marker, "file", path));
         }
         return EXIT_DONE;
 }

@@ -42,7 +42,8 @@ static void _printf_(4, 5) find(ClusterCnf *c, bool error, size_t line, const ch
                 return;
         c->findings = xreallocarray(c->findings, c->n_findings + 1, sizeof(CnfFinding));
         va_start(ap, text);
-        c->findings[c->n_findings++] = (CnfFinding){ .error = error, .line = line, .text = format_args(text, ap) };
+        c->findings[c->n_findings++] =
+                (CnfFinding){ .error = error, .line = line, .text = text_make_valid(format_args(text, ap)) };
         va_end(ap);
 }
 

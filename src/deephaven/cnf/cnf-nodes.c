@@ -121,10 +121,10 @@ static int system_addresses_of(const char *name, char ***ret) {
         if (!last_answers)
                 last_answers = json_object();
         if (!json_object_get(cache, name))
-                (void) json_object_set_new(cache, name, look_up_or_recall(name, last_answers));
+                json_object_set_new_nocheck(cache, name, look_up_or_recall(name, last_answers));
 
         known = json_object_get(cache, name);
-        r = known ? (int) json_integer_value(known) : -EILSEQ;
+        r = (int) json_integer_value(known);
         for (size_t i = 0; i < json_array_size(known); i++)
                 strv_append(ret, json_string_value(json_array_get(known, i)));
 

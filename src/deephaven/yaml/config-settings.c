@@ -82,7 +82,7 @@ static char *replace_word(const char *text, const char *word, const char *with) 
         return format("%s%s", result, rest);
 }
 
-static int translate_log_outputs(json_t *settings, const Identity *identity, bool to_placeholders) {
+static void translate_log_outputs(json_t *settings, const Identity *identity, bool to_placeholders) {
         json_t *output;
         size_t i;
 
@@ -99,10 +99,8 @@ static int translate_log_outputs(json_t *settings, const Identity *identity, boo
                                 translated = replace_word(path, word, placeholders[k]);
                         else
                                 continue;
-                        if (json_string_set(output, translated) < 0)
-                                return -EILSEQ;
+                        json_string_set_nocheck(output, translated);
                 }
-        return 0;
 }
 
 /* ---- reading ---- */
@@ -147,9 +145,7 @@ int config_settings_read(const char *text, size_t size, const char *hostname, js
                 read_section(d->value, *section, settings);
 
         identity_read(d->value, hostname, &identity);
-        r = translate_log_outputs(settings, &identity, /* to_placeholders= */ true);
-        if (r < 0)
-                return r;
+        translate_log_outputs(settings, &identity, /* to_placeholders= */ true);
         *ret = TAKE_PTR(settings);
         return 0;
 }
@@ -181,8 +177,7 @@ int config_own_settings_read(const char *text, size_t size, json_t **ret) {
                         continue;
 
                 general = replace_word(json_string_value(value), identity.address, "${address}");
-                if (json_object_set_new(own, key, json_string(general)) < 0)
-                        return -EILSEQ;
+                json_set_string(own, key, general);
         }
         *ret = TAKE_PTR(own);
         return 0;
@@ -289,9 +284,7 @@ int config_settings_apply(const char *text, size_t size, const char *hostname, c
         if (r < 0)
                 return r;
         identity_read(d->value, hostname, &identity);
-        r = translate_log_outputs(wanted, &identity, /* to_placeholders= */ false);
-        if (r < 0)
-                return r;
+        translate_log_outputs(wanted, &identity, /* to_placeholders= */ false);
         changes = find_changes(d->value, wanted);
 
         edits = xcalloc(json_object_size(changes), sizeof(ConfigEdit));
@@ -356,16 +349,20 @@ int config_all_files(const char *text, size_t size, json_t **ret) {
 
 int config_settings_set_file(json_t *settings, const char *id, const char *path) {
         const char *token = json_get_string(settings, AUTH_TOKEN), *old;
-        json_t *changed;
+        _cleanup_free_ char *changed = NULL;
 
-        if (!starts_with(id, AUTH_TOKEN "."))
-                return json_object_set_new(settings, id, json_string(path)) < 0 ? -EILSEQ : 0;
+        if (!starts_with(id, AUTH_TOKEN ".")) {
+                json_set_string(settings, id, path);
+                return 0;
+        }
 
         old = token_option(token, id + strlen(AUTH_TOKEN "."));
         if (!old)
                 return -ENOENT;
-        changed = json_sprintf("%.*s%s%s", (int) (old - token), token, path, old + strcspn(old, ","));
-        return json_object_set_new(settings, AUTH_TOKEN, changed) < 0 ? -EILSEQ : 0;
+
+        changed = format("%.*s%s%s", (int) (old - token), token, path, old + strcspn(old, ","));
+        json_set_string(settings, AUTH_TOKEN, changed);
+        return 0;
 }
 
 /* ---- comparing ---- */

@@ -155,8 +155,6 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) 
         text_wanted = tag ? !streq(type, "int") && !streq(type, "float") && !streq(type, "bool") && !streq(type, "null")
                           : quote_of(event) != 0;
         *ret = text_wanted ? json_string(text) : yaml_plain_value(text);
-        if (!*ret)
-                return -EILSEQ;
 
         right = !tag || text_wanted || (streq(type, "int") && json_is_integer(*ret)) ||
                 (streq(type, "float") && json_is_number(*ret)) || (streq(type, "bool") && json_is_boolean(*ret)) ||
@@ -280,8 +278,6 @@ static int take_key(Builder *b, const yaml_event_t *event, Error **reterr) {
                 value = json_string((const char *) event->data.scalar.value);
         if (r < 0)
                 return r;
-        if (event->type == YAML_SCALAR_EVENT && !value)
-                return -EILSEQ;
         if (!json_is_string(value) || strlen(json_string_value(value)) != json_string_length(value))
                 return bad_yaml(&event->start_mark, "a key must be a word", reterr);
         if (event->type == YAML_SCALAR_EVENT && event->data.scalar.anchor)

@@ -275,8 +275,6 @@ int host_do_take_lock(HostOperation *op) {
                 .revert = ours && kept.revert,
                 .decided = kept.plan.decided || history_has_decision(op->job),
         });
-        if (!op->answer)
-                return -EILSEQ;
         if (!known)
                 return 0;
         if (!ours && outcome) { /* nothing is left to do; only the new host is heeded */
@@ -449,5 +447,5 @@ int host_do_recall(HostOperation *op) {
         answer.lock.job = lock.job;
         answer.lock.coordinator = lock.coordinator;
         op->answer = recall_answer_write(&answer);
-        return op->answer ? 0 : -EILSEQ;
+        return 0;
 }

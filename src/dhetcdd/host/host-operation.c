@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <sys/wait.h>
 
+#include "basic/json-file.h"
 #include "basic/problem.h"
 #include "disk/own-address.h"
 
@@ -27,16 +28,11 @@ static bool step_is_valid(const char *s) {
 }
 
 /* How long to wait, and who asks, is no part of the request. */
-static int make_digest(HostOperation *op) {
+static void make_digest(HostOperation *op) {
         _cleanup_json_ json_t *rest = host_request_identity(op->json);
-        _cleanup_free_ char *text = NULL;
-
-        if (!rest)
-                return -EILSEQ;
-        text = json_dumps(rest, JSON_COMPACT | JSON_SORT_KEYS);
+        _cleanup_free_ char *text = json_dumps(rest, JSON_COMPACT | JSON_SORT_KEYS);
 
         digest_bytes(text, strlen(text), op->digest);
-        return 0;
 }
 
 /* Who has only a job to name, at a terminal, needs no JSON. */
@@ -85,14 +81,15 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, Error **reter
                 return fail(reterr, -EINVAL, "'%s' is not a valid host address", SHORT(op->by));
 
         /* Only a method that runs as a process can still be running when the same call comes again. */
-        return op->method->run ? 0 : make_digest(op);
+        if (!op->method->run)
+                make_digest(op);
+        return 0;
 }
 
 /* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */
-static int attach_admin_user(HostOperation *op) {
+static void attach_admin_user(HostOperation *op) {
         if ((op->method->flags & METHOD_ADMIN) && !(op->method->flags & METHOD_TELLS_ADMIN) && op->host->admin.user)
-                return host_call_add(op->json, &(HostCall){ .admin = &op->host->admin });
-        return 0;
+                host_call_add(op->json, &(HostCall){ .admin = &op->host->admin });
 }
 
 /* ---- life ---- */
@@ -129,10 +126,10 @@ int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message 
 
         *op = (HostOperation){ .host = h, .method = method, .process = { .output = -EBADF } };
         r = read_host_request(op, m, reterr);
-        if (r >= 0)
-                r = attach_admin_user(op);
         if (r < 0)
                 return r;
+
+        attach_admin_user(op);
         *ret = TAKE_PTR(op);
         return 0;
 }
@@ -147,10 +144,16 @@ void host_operation_unlink(HostOperation *op) {
 
 /* ---- answers ---- */
 
-static int send_answer(const HostOperation *op, sd_bus_message *caller) {
+static int send_answer(HostOperation *op, sd_bus_message *caller) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_free_ char *text = op->answer ? json_dumps(op->answer, JSON_COMPACT) : xstrdup("{}");
+        _cleanup_free_ char *text = NULL;
         int r;
+
+        if (!op->answer)
+                op->answer = json_object();
+        r = json_encode(op->answer, JSON_COMPACT, &text, &op->why);
+        if (r < 0)
+                return r;
 
         r = sd_bus_message_new_method_return(caller, &m);
         if (r < 0)
@@ -186,9 +189,9 @@ static int send_error(sd_bus_message *call, const char *name, const Error *error
                 return sd_bus_reply_method_errorf(call, name, "%s", error->text);
 
         json = record_write(problem_type(), error);
-        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(json, JSON_COMPACT, &text, NULL);
+        if (r < 0)
+                return r;
 
         r = sd_bus_message_new_method_errorf(call, &m, name, "%s", error->text);
         if (r < 0)
@@ -209,7 +212,7 @@ static void answer_all(HostOperation *op, int r) {
 
                 if (k >= 0)
                         continue;
-                /* A text that is no UTF-8 cannot be sent, and a caller without an answer waits for ever. */
+                /* A caller without an answer would wait for ever. */
                 if (send_error(op->callers[i], name, CAUSE(op->why, k)) < 0)
                         (void) sd_bus_reply_method_errorf(op->callers[i], name, "%s failed: %s", op->method->name,
                                                           strerror(-k));

@@ -84,7 +84,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
         state = job_ending(j, &result, &text);
 
         if (result.skipped_lock && j->options.timer)
-                (void) (job_options_set(&j->options, "idle", json_true()) < 0);
+                job_options_set(&j->options, "idle", json_true());
 
         end_displaced(s, j, log);
         job_repeat_if_due(s, j, state);

@@ -308,7 +308,7 @@ static int try_to_finish(Gather *g, Job *j, Error **reterr) {
 
 /* The option keeps the summary from suggesting a retry with only the nodes that have joined. */
 static void refuse_incomplete(const Gather *g, Job *j, const Error *why) {
-        (void) (job_options_set(&j->options, "incomplete", json_true()) < 0);
+        job_options_set(&j->options, "incomplete", json_true());
         job_end(g->store, j, JOB_REFUSED, why);
 }
 

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/names.h"
 #include "reply.h"
 #include "systemd/signal-sender.h"
@@ -157,7 +158,7 @@ int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *reques
 int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *request, ProbeHandler handler,
                      sd_bus_error *error) {
         _cleanup_json_ json_t *json = probe_request_write(request);
-        _cleanup_free_ char *text = json_dumps(json, JSON_COMPACT);
+        _cleanup_free_ char *text = NULL;
         _cleanup_free_ Error *why = NULL;
         _cleanup_(probe_freep) Probe *probe = xcalloc(1, sizeof(Probe));
         size_t n = 0;
@@ -171,8 +172,9 @@ int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *r
         *probe = (Probe){
                 .all = all, .message = sd_bus_message_ref(message), .handler = handler, .output = UNIT_IO_NONE
         };
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(json, JSON_COMPACT, &text, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
         r = job_random_id(probe->id);
         if (r < 0)
                 return r;

@@ -2,6 +2,7 @@
 
 #include "reply.h"
 
+#include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 
@@ -48,7 +49,12 @@ const Error *manager_sent_error(const char *text) {
 }
 
 int manager_reply_json(sd_bus_message *message, const json_t *v) {
-        _cleanup_free_ char *text = v ? json_dumps(v, JSON_COMPACT) : NULL;
+        _cleanup_free_ char *text = NULL;
+        int r;
 
-        return text ? sd_bus_reply_method_return(message, "s", text) : -EILSEQ;
+        r = json_encode(v, JSON_COMPACT, &text, NULL);
+        if (r < 0)
+                return r;
+
+        return sd_bus_reply_method_return(message, "s", text);
 }

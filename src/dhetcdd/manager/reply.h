@@ -21,4 +21,4 @@ int manager_set_error(sd_bus_error *error, int r, const Error *why);
 void manager_keep_error(const Error *why);
 const Error *manager_sent_error(const char *text);
 
-int manager_reply_json(sd_bus_message *message, const json_t *v); /* NULL is -EILSEQ */
+int manager_reply_json(sd_bus_message *message, const json_t *v);

@@ -29,9 +29,7 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
         Manager *m = userdata;
         int r;
 
-        r = schedules_load(&all);
-        if (r < 0)
-                return r;
+        schedules_load(&all);
 
         r = admin_timers_append(m->store.bus, &all);
         if (r < 0)
@@ -149,8 +147,8 @@ static int store_schedule(sd_bus_message *message, const char *cnf_record, sd_bu
         r = read_schedule_request(message, &q, &schedule.on, &schedule.until, error);
         if (r < 0)
                 return r;
-        if (cnf_record && job_options_set(&q.options, OPTION_SCHEDULED_CNF, json_string(cnf_record)) < 0)
-                return -EILSEQ;
+        if (cnf_record)
+                job_options_set(&q.options, OPTION_SCHEDULED_CNF, json_string(cnf_record));
 
         r = caller_identify(message, &caller);
         if (r < 0)
@@ -263,9 +261,7 @@ static int find_schedule(sd_bus_message *message, ScheduleList *all, const Sched
         r = manager_read_first(message, &node);
         if (r < 0)
                 return r;
-        r = schedules_load(all);
-        if (r < 0)
-                return r;
+        schedules_load(all);
         r = admin_timers_append(sd_bus_message_get_bus(message), all);
         if (r < 0)
                 return r;

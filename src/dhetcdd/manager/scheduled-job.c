@@ -36,8 +36,8 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         char date[CALENDAR_FIXED_SIZE];
         int r;
 
-        if (*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0)
-                return -EILSEQ;
+        if (*schedule->until)
+                job_options_set(&options, "until", json_string(schedule->until));
 
         /* Without a date, a person has started the job, and may have edited cluster.cnf for it. */
         if (!due)
@@ -47,12 +47,10 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         if (r < 0)
                 return r;
 
-        if (due &&
-            job_options_set(&options, "scheduled-for", json_string(calendar_fix(due->open ?: due->first, date))) < 0)
-                return -EILSEQ;
-        if (due && due->window_end > 0 &&
-            job_options_set(&options, "deadline", json_integer((json_int_t) due->window_end)) < 0)
-                return -EILSEQ;
+        if (due)
+                job_options_set(&options, "scheduled-for", json_string(calendar_fix(due->open ?: due->first, date)));
+        if (due && due->window_end > 0)
+                job_options_set(&options, "deadline", json_integer((json_int_t) due->window_end));
 
         return job_new(scheduled_kind(schedule), schedule->nodes, &options, schedule->uid, ret);
 }
@@ -71,8 +69,8 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, bo
         if (r < 0)
                 return r;
 
-        if (after_boot && job_options_set(&j->options, OPTION_AFTER_BOOT, json_true()) < 0)
-                return -EILSEQ;
+        if (after_boot)
+                job_options_set(&j->options, OPTION_AFTER_BOOT, json_true());
 
         by = requester_of(schedule, j, unit);
         r = job_enqueue(s, j, &by, reterr);
@@ -140,8 +138,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (r < 0)
                 return r;
 
-        if (job_options_set(&j->options, "missed", json_true()) < 0)
-                return -EILSEQ;
+        job_options_set(&j->options, "missed", json_true());
 
         text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(j));
 

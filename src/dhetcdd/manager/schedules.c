@@ -2,19 +2,20 @@
 
 #include "schedules.h"
 
+#include "basic/json-file.h"
 #include "basic/names.h"
+#include "basic/problem.h"
 #include "dhetcdd/old-formats/v0-records.h"
 #include "disk/add-timer.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
 #include "reply.h"
-#include "basic/problem.h"
 
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 
-int schedules_load(ScheduleList *ret) {
+void schedules_load(ScheduleList *ret) {
         add_timers_read(ADD_TIMERS_DIR, ret);
-        return v0_complete_schedules(ret);
+        v0_complete_schedules(ret);
 }
 
 static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
@@ -34,12 +35,13 @@ int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, c
                        const Requester *by) {
         _cleanup_json_ json_t *request =
                 set_timer_request_write(&(SetTimerRequest){ .node = node, .schedule = schedule, .removed_by = by });
-        _cleanup_free_ char *text = request ? json_dumps(request, JSON_COMPACT) : NULL;
+        _cleanup_free_ char *text = NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r;
 
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(request, JSON_COMPACT, &text, NULL);
+        if (r < 0)
+                return r;
 
         r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST, HOST_METHOD(SetTimer));
         if (r < 0)
@@ -58,8 +60,7 @@ int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, c
 void schedules_end(sd_bus *bus, char *const *added, const char *replaced) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
 
-        if (schedules_load(&all) < 0)
-                return;
+        schedules_load(&all);
 
         FOREACH_ITEM (entry, &all, items) {
                 size_t left = 0;

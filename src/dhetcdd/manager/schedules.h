@@ -8,7 +8,7 @@
 
 #include "protocol/schedule.h"
 
-int schedules_load(ScheduleList *ret) _must_check_; /* the caller frees *ret also after a failure */
+void schedules_load(ScheduleList *ret);
 
 /* Sets the node's timer, or removes it if `schedule` is NULL. Returns 1, and answers `message` (may be NULL) later.
  * `by` is who asks for a removal; NULL: the nodes were added. */

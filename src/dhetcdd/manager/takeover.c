@@ -64,8 +64,6 @@ static int write_log(const char *dir, const char *from) {
         int r;
 
         note = record_write_member(job_notes_type(), &notes, offsetof(JobNotes, takeover), &key);
-        if (!note)
-                return -EILSEQ;
 
         r = txn_log_open(dir, /* create= */ true, &log, NULL);
         if (r < 0)

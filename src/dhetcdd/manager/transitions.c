@@ -38,8 +38,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
         view->record.problem = j->problem;
         view->record.text = j->problem->text;
         view->record.text_prefix = j->text_prefix;
-        if (job_view_add_account(view, /* with_restricted= */ true) < 0 ||
-            (view->n_account == 0 && !view->causes && !job_has_next_steps(view)))
+        job_view_add_account(view, /* with_restricted= */ true);
+        if (view->n_account == 0 && !view->causes && !job_has_next_steps(view))
                 return;
 
         text = job_view_account_text(view);

@@ -131,9 +131,7 @@ int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error
 
         job_view_add_snapshots(&view);
 
-        r = job_view_add_account(&view, /* with_restricted= */ may_inspect);
-        if (r < 0)
-                return r;
+        job_view_add_account(&view, /* with_restricted= */ may_inspect);
 
         json = job_view_to_json(&view);
         return manager_reply_json(message, json);
@@ -176,7 +174,7 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
         if (r < 0)
                 return r;
         text = job_changes(j, m->store.dir);
-        return text ? sd_bus_reply_method_return(message, "s", text) : -EILSEQ;
+        return sd_bus_reply_method_return(message, "s", text);
 }
 
 int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_error *error) {

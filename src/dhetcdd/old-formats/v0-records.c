@@ -140,7 +140,7 @@ static int convert_record(const char *jobs_dir, const char *id, json_t **ret, Er
         if (!j->user)
                 j->user = user_name(j->uid);
         *ret = job_to_json(j);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
@@ -183,7 +183,8 @@ int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr)
                 return fail(reterr, -EINVAL, "No backup of job %s is known", id,
                             advise("To list the backups, run", "dhetcd backup --list"));
 
-        return job_options_set(options, "from-snapshot", json_string(view.notes.backup->path));
+        job_options_set(options, "from-snapshot", json_string(view.notes.backup->path));
+        return 0;
 }
 
 /* ---- schedules ---- */
@@ -205,7 +206,7 @@ static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
         return strstr(text, expected);
 }
 
-int v0_complete_schedules(ScheduleList *schedules) {
+void v0_complete_schedules(ScheduleList *schedules) {
         FOREACH_ITEM (entry, schedules, items) {
                 ScheduleEntry old;
                 JobOptions *options = &old.schedule.options;
@@ -222,11 +223,9 @@ int v0_complete_schedules(ScheduleList *schedules) {
                 job_options_remove(options, "policy");
 
                 /* 0.1.0 tried a schedule at each of its dates until it had succeeded. */
-                if (job_options_set(options, "retry", json_true()) < 0)
-                        return -EILSEQ;
+                job_options_set(options, "retry", json_true());
                 old.since_usec = entry->since_usec;
                 old.last = entry->last;
                 *entry = old;
         }
-        return 0;
 }

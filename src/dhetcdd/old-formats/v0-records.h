@@ -16,4 +16,4 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) _must_check_
 int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr) _must_check_;
 
 /* Replaces those entries of add_timers_read() that are schedules of 0.1.0 by their records. */
-int v0_complete_schedules(ScheduleList *schedules) _must_check_;
+void v0_complete_schedules(ScheduleList *schedules);

@@ -591,13 +591,14 @@ static int write_sums(Archive *to, int fd, Error **reterr) {
 
 static int write_configuration(int fd, const BackupManifest *manifest, const char *package, size_t package_size,
                                const char *files, Error **reterr) {
-        _cleanup_json_ json_t *json = backup_manifest_write(manifest), *record = json ? record_with_format(json) : NULL;
-        _cleanup_free_ char *text = record ? json_dumps(record, JSON_INDENT(2)) : NULL;
+        _cleanup_json_ json_t *json = backup_manifest_write(manifest), *record = record_with_format(json);
+        _cleanup_free_ char *text = NULL;
         _cleanup_(archive_freep) Archive *to = NULL;
         int r;
 
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(record, JSON_INDENT(2), &text, reterr);
+        if (r < 0)
+                return r;
         r = open_writer(fd, &to, reterr);
         if (r < 0)
                 return r;

@@ -163,8 +163,7 @@ void holders_to_catalog(Holders *all, Catalog *ret) {
 int holder_manage(Holder *h, const ManageBackupsRequest *request, Error **reterr) {
         _cleanup_json_ json_t *json = manage_backups_request_write(request);
 
-        if (host_call_add(json, &(HostCall){ .job = request->backup->about.job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
-                return -EILSEQ;
+        host_call_add(json, &(HostCall){ .job = request->backup->about.job, .timeout = KEEP_COPY_TIMEOUT });
         return host_client_call(h->client, HOST_METHOD(ManageBackups), TAKE_PTR(json), KEEP_COPY_TIMEOUT + CALL_TIMEOUT,
                                 NULL, reterr);
 }

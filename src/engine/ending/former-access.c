@@ -36,10 +36,7 @@ static int revoke_on(const Work *w, Host *h, const char *address, Error **reterr
                 return -EHOSTUNREACH;
 
         request = revoke_key_request_write(&(RevokeKeyRequest){ .address = address });
-        if (host_call_add(request, &(HostCall){ .job = w->job }) < 0) {
-                json_decref(request);
-                return -EILSEQ;
-        }
+        host_call_add(request, &(HostCall){ .job = w->job });
 
         r = host_client_call(h->client, HOST_METHOD(RevokeKey), request, CALL_TIMEOUT, &json, reterr);
         if (r < 0)

@@ -256,8 +256,6 @@ static int add_certificates(const History *history, Work *w) {
                         if (h->facts.tls || !host || !host->tls)
                                 continue;
                         h->facts.tls = tls_facts_copy(&(TlsFacts){ .client = *host->tls }, &h->facts.pool);
-                        if (!h->facts.tls)
-                                return -EILSEQ;
                         lacking--;
                 }
         }
@@ -293,10 +291,10 @@ static json_t *config_values(const CatchUp *c, Work *w) {
         _cleanup_free_ char *cluster = NULL;
 
         if (!c->self->member)
-                return json_pack("{ss}", "initial-cluster-state", "existing");
+                return JSON_STRINGS("initial-cluster-state", "existing");
 
         cluster = work_initial_cluster(w, NULL);
-        return json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        return JSON_STRINGS("initial-cluster", cluster, "initial-cluster-state", "new");
 }
 
 static int configure_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
@@ -304,8 +302,6 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         _cleanup_json_ json_t *values = config_values(c, w);
         int r;
 
-        if (!values)
-                return -EILSEQ;
         r = add_certificates(c->history, w);
         if (r < 0)
                 return r;

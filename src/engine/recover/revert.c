@@ -97,8 +97,7 @@ static int check_after_undo(Work *w, View *v, json_t **ret_baseline, Error **ret
         int r;
 
         checks_run(v, MOMENT_ROLLBACK, /* baseline= */ NULL, &present);
-        if (json_is_object(w->roster.baseline) && json_object_update(present.baseline, w->roster.baseline) < 0)
-                return -EILSEQ;
+        json_object_update(present.baseline, w->roster.baseline);
 
         work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 

@@ -69,7 +69,8 @@ static int gather_this_host(Work *w, Examined *x, Error **reterr) {
 
         if (!has_flag(w, EXAMINE_THIS_HOST))
                 return 0;
-        return view_add_own_facts(&x->view, &x->own);
+        view_add_own_facts(&x->view, &x->own);
+        return 0;
 }
 
 /* ---- the members ---- */

@@ -53,9 +53,7 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
                 add_loopback_names(&ret->membership);
 
         if (h->number > 0 && !host_leaves(h)) {
-                ret->values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
-                if (!ret->values)
-                        return -EILSEQ;
+                ret->values = JSON_STRINGS("initial-cluster", cluster, "initial-cluster-state", "new");
         }
 
         ret->request = (ConfigureRequest){ .membership = &ret->membership, .values = ret->values };
@@ -80,7 +78,7 @@ int finish_request(Work *w, const Host *h, json_t **ret) {
                 return r;
 
         *ret = configure_request_write(&f.request);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 int finish_host(Work *w, Host *h, const char *trial, Error **reterr) {

@@ -103,18 +103,15 @@ static void complete_anchor(const Work *w, Pool **pool, PortFacts *port) {
         port->anchor = pool_take(pool, certificates_format(&(Certificates){ &anchor, 1 }));
 }
 
-static int add_tls(const Work *w, MembershipRecord *m, NodeRecord *node, const Host *h) {
+static void add_tls(const Work *w, MembershipRecord *m, NodeRecord *node, const Host *h) {
         TlsFacts *tls;
 
         if (!h->facts.tls)
-                return 0;
+                return;
 
         node->tls = tls = tls_facts_copy(h->facts.tls, &m->pool);
-        if (!tls)
-                return -EILSEQ;
 
         complete_anchor(w, &m->pool, &tls->client);
-        return 0;
 }
 
 /* Returns whether the facts have each certificate that others may have to verify. */
@@ -127,7 +124,6 @@ static bool has_certificates(const TlsFacts *tls) {
 
 int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
         _cleanup_json_ json_t *resolved = resolve_endpoints();
-        int r;
 
         *ret = (MembershipRecord){ .certificates_known = moment == NODES_AFTER_JOB };
         make_room(ret, w->roster.n_hosts);
@@ -148,9 +144,7 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
 
                 if (!has_certificates(h->facts.tls))
                         ret->certificates_known = false;
-                r = add_tls(w, ret, node, h);
-                if (r < 0)
-                        return r;
+                add_tls(w, ret, node, h);
         }
         return 0;
 }
@@ -184,11 +178,10 @@ static bool has_left(const MembershipRecord *m, const char *address) {
         return false;
 }
 
-int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
+void nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
         _cleanup_json_ json_t *resolved = resolve_endpoints();
         NodeRecord *node;
-        int r;
 
         /* A list that does not parse names nobody. */
         if (cluster_entries_parse(own->facts.config.initial_cluster ?: "", &entries, NULL) < 0)
@@ -200,9 +193,7 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
         node = add_node(ret, own->address, /* left= */ false, resolved);
         add_urls(ret, node, own);
 
-        r = add_tls(w, ret, node, own);
-        if (r < 0)
-                return r;
+        add_tls(w, ret, node, own);
 
         for (size_t i = 0; entries && i < entries->n; i++) {
                 char host[HOST_MAX], address[ADDRESS_MAX];
@@ -221,5 +212,4 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
                         continue;
                 add_node(ret, h->address, /* left= */ true, resolved);
         }
-        return 0;
 }

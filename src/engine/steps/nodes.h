@@ -16,7 +16,7 @@ typedef enum NodesMoment {
 int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) _must_check_;
 
 /* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
-int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) _must_check_;
+void nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret);
 
 /* Returns a membership without members, in which the hosts that jobs have removed have left, according to this host's
  * history. */

@@ -235,7 +235,7 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         tls = member_tls_describe(new, /* ca_file= */ NULL, pool);
 
         renewal->answer.tls = pool_take_json(pool, tls_facts_write(tls));
-        return renewal->answer.tls ? 0 : -EILSEQ;
+        return 0;
 }
 
 /* ---- the clients ---- */
@@ -306,12 +306,6 @@ static int open_folder(const Stage *s, const char *folder, const char *suffix, P
         return key_pair_open(s, cert_copy, key_copy, pool, ret, NULL);
 }
 
-static bool is_utf8(const char *text) {
-        _cleanup_json_ json_t *json = json_string(text);
-
-        return json;
-}
-
 /* Returns whether the folder has a certificate that is not renewed. */
 static bool prepare_folder(const Call *c, const Stage *s, const PackageArchive *p, const Membership *m,
                            const char *folder, Renewal *renewal) {
@@ -323,7 +317,7 @@ static bool prepare_folder(const Call *c, const Stage *s, const PackageArchive *
                 r = open_folder(s, folder, ".pem", &renewal->pool, &pair);
         if (r == -ENOENT)
                 return false;
-        if (r < 0 || !is_utf8(pair.cert) || !is_utf8(pair.key))
+        if (r < 0 || !text_is_utf8(pair.cert) || !text_is_utf8(pair.key))
                 return true;
 
         FOREACH_ITEM (other, renewal, clients)
@@ -360,7 +354,7 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
 
         for (size_t i = 0; i < folders->n; i++)
                 if (prepare_folder(c, s, package, &membership, folders->items[i].name, renewal) &&
-                    is_utf8(folders->items[i].name))
+                    text_is_utf8(folders->items[i].name))
                         *kept++ = folders->items[i].name;
         return 0;
 }

@@ -310,5 +310,5 @@ int admin_user_run(const Call *c, json_t **ret, Error **reterr) {
         };
 
         *ret = admin_user_answer_write(&answer);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -23,12 +23,12 @@ static void drop_start_block(json_t *changes) {
         }
 }
 
-static int hide_secrets(Secrets *secrets, json_t *change) {
+static void hide_secrets(Secrets *secrets, json_t *change) {
         _cleanup_free_ char *diff = copy_or_null(json_get_string(change, "diff")), *joined = NULL;
         _cleanup_strv_ char **lines = NULL;
 
         if (!diff)
-                return 0;
+                return;
 
         secrets_add_text(secrets, diff);
         for (char *rest = diff, *line; (line = strsep(&rest, "\n"));) {
@@ -37,7 +37,7 @@ static int hide_secrets(Secrets *secrets, json_t *change) {
                 strv_append(&lines, masked);
         }
         joined = strv_join(lines, "\n");
-        return json_object_set_new(change, "diff", json_string(joined));
+        json_set_string(change, "diff", text_make_valid(joined));
 }
 
 /* For users who may read this host's configuration: passwords, keys and certificates are only reported as changed. */
@@ -57,8 +57,7 @@ int changes_run(const Call *c, json_t **ret, Error **reterr) {
         drop_start_block(changes);
         secrets_add_host(&secrets);
         json_array_foreach (changes, i, change)
-                if (hide_secrets(&secrets, change) < 0)
-                        return -EILSEQ;
+                hide_secrets(&secrets, change);
         *ret = changes_answer_write(&(ChangesAnswer){ .changes = changes });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

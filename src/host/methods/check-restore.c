@@ -15,5 +15,5 @@ int check_restore_run(const Call *c, json_t **ret, Error **reterr) {
 
         *ret = check_restore_answer_write(
                 &(CheckRestoreAnswer){ .program = program, .bumps = restore_program_bumps(program) });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

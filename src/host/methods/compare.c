@@ -52,5 +52,5 @@ int compare_run(const Call *c, json_t **ret, Error **reterr) {
                 text_make_printable(*text); /* a file's name need not be UTF-8 */
 
         *ret = compare_answer_write(&(CompareAnswer){ .differences = differences });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -61,5 +61,5 @@ int configure_run(const Call *c, json_t **ret, Error **reterr) {
                 return r;
 
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed > 0 });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -150,5 +150,5 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
         facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();
         *ret = deephaven_facts_write(&facts);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -468,15 +468,7 @@ static void add_lock(HostFacts *facts) {
         facts->lock.coordinator = pool_text(&facts->pool, lock.coordinator);
 }
 
-static int copy_into(HostFacts *facts, const RecordType *type, const void *record, void *ret) {
-        const json_t *json = pool_take_json(&facts->pool, record_write(type, record));
-
-        if (!json)
-                return -EILSEQ;
-        return record_read(type, json, &facts->pool, ret, NULL);
-}
-
-static int add_history(HostFacts *facts) {
+static void add_history(HostFacts *facts) {
         _cleanup_(history_status_done) HistoryStatus status = {};
         _cleanup_(history_done) History history = {};
         const HistoryEntry *last = &history.last;
@@ -484,7 +476,6 @@ static int add_history(HostFacts *facts) {
         const EntryHost *self;
         Unfinished *unfinished;
         bool is_copy;
-        int r;
 
         history_read_own(&history, &status);
 
@@ -494,17 +485,15 @@ static int add_history(HostFacts *facts) {
         if (is_copy)
                 status.state.rivals = NULL;
 
-        r = copy_into(facts, history_status_type(), &status, &facts->history);
-        if (r < 0)
-                return r;
+        record_copy(history_status_type(), &status, &facts->pool, &facts->history);
 
         if (is_copy || (facts->cluster_id && !streq(facts->cluster_id, last->cluster_id))) /* or installed anew */
-                return 0;
+                return;
 
         /* Other data than that of the member which left shows that the host was set up again by hand. */
         if (self && self->left_by) {
                 if (facts->identity.cluster_id != 0 && !identity_matches(&self->identity, &facts->identity))
-                        return 0;
+                        return;
                 facts->left_by = pool_text(&facts->pool, self->left_by);
         }
 
@@ -522,9 +511,9 @@ static int add_history(HostFacts *facts) {
         }
 
         if (!last->unfinished)
-                return 0;
+                return;
         facts->unfinished = unfinished = pool_calloc(&facts->pool, 1, sizeof(Unfinished));
-        return copy_into(facts, unfinished_type(), last->unfinished, unfinished);
+        record_copy(unfinished_type(), last->unfinished, &facts->pool, unfinished);
 }
 
 static void add_backup_directory(HostFacts *facts) {
@@ -804,7 +793,8 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         listeners_add_facts(ret);
         add_lock(ret);
         add_backup_directory(ret);
-        return add_history(ret);
+        add_history(ret);
+        return 0;
 }
 
 int describe_run(const Call *c, json_t **ret, Error **reterr) {
@@ -822,5 +812,5 @@ int describe_run(const Call *c, json_t **ret, Error **reterr) {
         }
 
         *ret = host_facts_write(&facts);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -298,5 +298,5 @@ int examine_run(const Call *c, json_t **ret, Error **reterr) {
                                       config ? config->client.trusted_ca_file : NULL, &facts.n_authority_files);
 
         *ret = host_facts_write(&facts);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

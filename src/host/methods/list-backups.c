@@ -41,5 +41,5 @@ int list_backups_run(const Call *c, json_t **ret, Error **reterr) {
                         describe_by_log(&all.pool, &b->about);
 
         *ret = stored_backups_write(&all);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

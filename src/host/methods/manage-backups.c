@@ -265,9 +265,7 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
         _cleanup_json_ json_t *result = NULL;
         int r;
 
-        r = host_call_add(c->json, &(HostCall){ .host = c->address });
-        if (r < 0)
-                return r;
+        host_call_add(c->json, &(HostCall){ .host = c->address });
 
         request = json_dumps(c->json, JSON_COMPACT);
 

@@ -46,7 +46,8 @@ static int collect(int fd, const char *path, const struct stat *st, void *userda
                 return -EPERM;
         if (json_object_size(o->entries) >= CHANGES_MAX)
                 return -E2BIG;
-        return json_object_set_new(o->entries, path, ids_of(st)) < 0 ? -EILSEQ : 0;
+        json_object_set_new_nocheck(o->entries, path, ids_of(st));
+        return 0;
 }
 
 /* Uses the descriptor, so that the file that was checked is the one that is changed. */

@@ -44,7 +44,7 @@ int read_database_run(const Call *c, json_t **ret, Error **reterr) {
         r = read_state(&state, &why);
         if (r < 0) {
                 *ret = database_answer_write(&(DatabaseAnswer){ .unreadable = error_text(why, r) });
-                return *ret ? 0 : -EILSEQ;
+                return 0;
         }
 
         for (size_t i = 0; i < state.n_leases; i++) {
@@ -56,5 +56,5 @@ int read_database_run(const Call *c, json_t **ret, Error **reterr) {
                                                         .auth_revision = state.auth_revision,
                                                         .auth_enabled = state.auth_enabled,
                                                         .leases = leases });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -18,7 +18,7 @@ static int prepare(const Call *c, json_t **ret, Error **reterr) {
                 return r;
 
         *ret = renew_answer_write(&renewal.answer);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 static int swap(const Call *c, const char *whose, Error **reterr) {

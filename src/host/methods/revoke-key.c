@@ -97,5 +97,5 @@ int revoke_key_run(const Call *c, json_t **ret, Error **reterr) {
         }
 
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = removed });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -42,7 +42,7 @@ static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size
         return r < 0 ? fail(reterr, r, "the journal cannot be read: %s", strerror(-r)) : 0;
 }
 
-static int make_answer(const Call *c, const char *unit, char *const *lines, size_t earlier, json_t **ret) {
+static json_t *make_answer(const Call *c, const char *unit, char *const *lines, size_t earlier) {
         _cleanup_strv_ char **all = NULL;
 
         if (earlier > 0) {
@@ -54,8 +54,7 @@ static int make_answer(const Call *c, const char *unit, char *const *lines, size
         STRV_FOREACH (line, lines)
                 strv_append(&all, *line);
 
-        *ret = script_output_answer_write(&(ScriptOutputAnswer){ .lines = all });
-        return *ret ? 0 : -EILSEQ;
+        return script_output_answer_write(&(ScriptOutputAnswer){ .lines = all });
 }
 
 int script_output_run(const Call *c, json_t **ret, Error **reterr) {
@@ -79,5 +78,6 @@ int script_output_run(const Call *c, json_t **ret, Error **reterr) {
                         return r;
         }
 
-        return make_answer(c, unit, lines, earlier, ret);
+        *ret = make_answer(c, unit, lines, earlier);
+        return 0;
 }

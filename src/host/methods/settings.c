@@ -188,9 +188,8 @@ int settings_run(const Call *c, json_t **ret, Error **reterr) {
                 if (total > SETTINGS_FILES_SIZE_MAX)
                         return fail(reterr, -EFBIG, "the files named in %s are larger than 640 KiB in total",
                                     DH_ETCD_CONFIG);
-                if (!encoded || json_object_set_new(files, id, json_string(encoded)) < 0)
-                        return -EILSEQ;
+                json_set_string(files, id, encoded);
         }
         *ret = settings_answer_write(&(SettingsAnswer){ .values = values, .files = files });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

@@ -6,6 +6,7 @@
 #include "snapshot.h"
 
 #include "basic/error.h"
+#include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -49,7 +50,7 @@ static int read_stable_unit(const Call *c, UnitState *ret, Error **reterr) {
         }
 }
 
-static char *make_note(const Call *c, const UnitState *unit) {
+static int make_note(const Call *c, const UnitState *unit, char **ret, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_json_ json_t *note = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -66,7 +67,7 @@ static char *make_note(const Call *c, const UnitState *unit) {
                 .enabled = unit->unit_file_state,
                 .places = places,
         });
-        return note ? json_dumps(note, JSON_COMPACT) : NULL;
+        return json_encode(note, JSON_COMPACT, ret, reterr);
 }
 
 int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
@@ -79,9 +80,9 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
 
         if (r < 0)
                 return r;
-        note = make_note(c, &unit);
-        if (!note)
-                return -EILSEQ;
+        r = make_note(c, &unit, &note, reterr);
+        if (r < 0)
+                return r;
         r = host_roots(&roots, reterr);
         if (r >= 0)
                 r = snapshot_take(path, roots, note, digest, reterr);
@@ -94,7 +95,7 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
 
         omitted = snapshot_omissions(path);
         *ret = snapshot_answer_write(&(SnapshotAnswer){ .digest = digest, .omitted = omitted });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 /* ---- reading ---- */

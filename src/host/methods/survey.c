@@ -6,6 +6,7 @@
 #include "protocol/survey.h"
 
 #include "basic/error.h"
+#include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "disk/data-path.h"
@@ -68,8 +69,7 @@ static int make_input(const Call *c, const Stage *kept, char **ret, Error **rete
         request.etcd_group = unit.group;
         request.etcd_groups = unit.groups;
         json = survey_request_write(&request);
-        *ret = json ? json_dumps(json, JSON_COMPACT) : NULL;
-        return *ret ? 0 : -EILSEQ;
+        return json_encode(json, JSON_COMPACT, ret, reterr);
 }
 
 /* `kept` has the copies that it sees in place of the host's files, or is NULL. */
@@ -99,7 +99,7 @@ static int start_syncs(const char *path, DataSyncs *syncs, Error **reterr) {
         return data_syncs_start(real, syncs, reterr);
 }
 
-static int add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer) {
+static void add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer) {
         _cleanup_(survey_answer_done) SurveyAnswer part = {};
         _cleanup_json_ json_t *json = NULL;
         int r = started;
@@ -111,7 +111,8 @@ static int add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer)
         part.syncs.path = pool_text(&part.pool, syncs->path);
 
         json = survey_answer_write(&part);
-        return json_object_update_missing(answer, json) < 0 ? -EILSEQ : 0;
+        json_object_update_missing(answer, json);
+        return;
 }
 
 int survey_run(const Call *c, json_t **ret, Error **reterr) {
@@ -146,5 +147,7 @@ int survey_run(const Call *c, json_t **ret, Error **reterr) {
                 return fail(reterr, -EBADMSG, "dhetcd-survey gave no answer, or one larger than %u KiB",
                             SURVEY_ANSWER_SIZE_MAX >> 10);
 
-        return c->request.survey.syncs ? add_syncs(&syncs, started, &syncs_error, *ret) : 0;
+        if (c->request.survey.syncs)
+                add_syncs(&syncs, started, &syncs_error, *ret);
+        return 0;
 }

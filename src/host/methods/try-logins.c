@@ -16,5 +16,5 @@ int try_logins_run(const Call *c, json_t **ret, Error **reterr) {
 
         catalog.n_backups = 0;
         *ret = catalog_write(&catalog);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

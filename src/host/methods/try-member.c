@@ -10,6 +10,7 @@
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -310,9 +311,9 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
         uint64_t database_index = 0;
         int r;
 
-        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-        if (!text)
-                return -EILSEQ;
+        r = json_encode(json, JSON_COMPACT, &text, reterr);
+        if (r < 0)
+                return r;
 
         if (c->flags & METHOD_CHANGES)
                 own = format(METHOD_UNIT, c->job, c->step, c->method);
@@ -393,7 +394,7 @@ static int run_trial(const Call *c, const TryMemberRequest *request, char *scrat
         answer.untried = untried;
         answer.represents_unit = !answer.started && trial_represents_unit(&unit, text, size, answer.why ?: "");
         *ret = trial_answer_write(&answer);
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }
 
 int try_member_run(const Call *c, json_t **ret, Error **reterr) {

@@ -287,5 +287,5 @@ int undo_run(const Call *c, json_t **ret, Error **reterr) {
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed,
                                                       .kept = kept ? pool_texts(&pool, kept) : NULL,
                                                       .displaced = displaced ? pool_texts(&pool, displaced) : NULL });
-        return *ret ? 0 : -EILSEQ;
+        return 0;
 }

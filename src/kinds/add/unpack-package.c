@@ -31,10 +31,8 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, Error *
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
         _cleanup_json_ json_t *values = NULL;
 
-        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
-                           "existing");
-        if (!values || outline_add_urls(w, h, values) < 0)
-                return -EILSEQ;
+        values = JSON_STRINGS("name", h->name, "initial-cluster", cluster, "initial-cluster-state", "existing");
+        outline_add_urls(w, h, values);
 
         const UnpackRequest request = {
                 .number = number,

@@ -110,16 +110,12 @@ static int configure_node(Work *w, Host *h, const Identity *s, Error **reterr) {
         if (!h->facts.data_directory.path)
                 return fail(reterr, -ENOKEY, "%s: %s has no data-dir", h->address, DH_ETCD_CONFIG);
 
-        values = json_pack("{ss ss ss ss}", "initial-cluster", s->initial_cluster, "initial-cluster-state", "new",
-                           "initial-cluster-token", s->token, "data-dir", data);
-        if (!values)
-                return -EILSEQ;
+        values = JSON_STRINGS("initial-cluster", s->initial_cluster, "initial-cluster-state", "new",
+                              "initial-cluster-token", s->token, "data-dir", data);
         if (h->facts.config.wal_dir)
                 (void) json_object_set_new(values, "wal-dir", json_null());
-        if (s->client_port != DH_ETCD_CLIENT_PORT &&
-            json_object_update_new(values,
-                                   json_pack("{ss ss}", "listen-client-urls", url, "advertise-client-urls", url)) < 0)
-                return -EILSEQ;
+        if (s->client_port != DH_ETCD_CLIENT_PORT)
+                json_object_update_new(values, JSON_STRINGS("listen-client-urls", url, "advertise-client-urls", url));
 
         return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .values = values }, CALL_TIMEOUT,
                               reterr);

@@ -47,12 +47,9 @@ static bool a_node_has_deephaven(const Work *w) {
 static int call_packager(Work *w, Host *member, UnpackRequest unpack, Error **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, member)),
                             *cluster = work_initial_cluster(w, NULL);
-        _cleanup_json_ json_t *values = json_pack("{ss ss ss}", "name", member->name, "initial-cluster", cluster,
-                                                  "initial-cluster-state", "existing");
+        _cleanup_json_ json_t *values =
+                JSON_STRINGS("name", member->name, "initial-cluster", cluster, "initial-cluster-state", "existing");
         int r;
-
-        if (!values)
-                return -EILSEQ;
 
         unpack.number = number;
         unpack.values = values;

@@ -212,8 +212,7 @@ static int check_members(Work *w, json_t *future, Error **reterr) {
                         return r;
                 new_ca = new_ca || r > 0;
 
-                if (json_object_set_new(future, h->address, tls_facts_write(&tls)) < 0)
-                        return -EILSEQ;
+                json_object_set_new(future, h->address, tls_facts_write(&tls));
         }
         return new_ca ? NOTE(w, renew_notes, new_ca, true, reterr) : 0;
 }

@@ -43,7 +43,7 @@ static int write_new_certificate(const Work *w, const Host *h, char **ret, Error
         int r;
 
         if (!future)
-                return -EILSEQ;
+                return -EBADMSG;
 
         r = certificates_parse(future->client.chain, &chain, reterr);
         if (r < 0)

@@ -79,7 +79,7 @@ static int future_membership(const Work *w, MembershipRecord *ret) {
 
                 node->tls = renewed_tls(w, node->address, &ret->pool);
                 if (!node->tls)
-                        return -EILSEQ;
+                        return -EBADMSG;
         }
         return 0;
 }

@@ -20,16 +20,12 @@ static int rescue_config_apply(Work *w, Error **reterr) {
         _cleanup_json_ json_t *values = NULL;
         int r;
 
-        values = json_pack("{ss ss ss*}", "initial-cluster", cluster, "initial-cluster-state", "new",
-                           "force-new-cluster", forces(w) ? "true" : NULL);
-        if (!values)
-                return -EILSEQ;
+        values = JSON_STRINGS("initial-cluster", cluster, "initial-cluster-state", "new", "force-new-cluster",
+                              forces(w) ? "true" : NULL);
         r = describe_host(w, own, reterr);
         if (r < 0)
                 return r;
-        r = nodes_of_survivor(w, own, &membership);
-        if (r < 0)
-                return r;
+        nodes_of_survivor(w, own, &membership);
 
         const ConfigureRequest request = { .values = values,
                                            .membership = &membership,

@@ -292,10 +292,10 @@ class RestoreTrial(RestoreCase):
 
     def test_name_that_is_not_utf_8(self):
         jobs = len(self.job_files("dh1"))
-        script = r"touch $'/root/\xe4'; dhetcd restore --yes $'/root/\xe4'"
+        script = r"touch $'/root/\xe4'; ln -s $'\xe4' /root/link; dhetcd restore --yes /root/link"
         done = self.lab.exec("dh1", ["bash", "-c", script], check=False)
         self.assertEqual((done.returncode, len(self.job_files("dh1"))), (REFUSED, jobs))
-        self.assertIn("multibyte", done.stderr)
+        self.assertIn("The path /root/? is not UTF-8", done.stderr)
 
     def test_etcd_is_killed(self):
         """As by the kernel on a host that is short of memory. That shows no fault of the member or the backup."""
