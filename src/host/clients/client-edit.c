@@ -331,10 +331,10 @@ int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *reque
                 const ClientFolder *f = folders.items + i;
 
                 edit_folder(&u, f, &edit);
-                /* jansson leaves out a text that is NULL, and a text or a name that is not UTF-8. */
-                (void) json_object_set_new(files, "endpoints", json_string(edit.endpoints ?: f->endpoints.text));
-                (void) json_object_set_new(files, "cacert", json_string(edit.cacerts[0] ?: f->cacerts[0].text));
-                (void) json_object_set(all, f->name, files);
+                /* A comment may have any encoding. These texts are only tested, and never written to the files. */
+                json_set_string(files, "endpoints", text_make_valid(edit.endpoints ?: f->endpoints.text));
+                json_set_string(files, "cacert", text_make_valid(edit.cacerts[0] ?: f->cacerts[0].text));
+                (void) json_object_set(all, f->name, files); /* fails for a name that is not UTF-8 */
         }
 
         *ret = TAKE_PTR(all);

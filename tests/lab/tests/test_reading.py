@@ -9,6 +9,7 @@ from support import REFUSED, SUCCEEDED, LabCase, address
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 CONF = "/etc/dhetcd/dhetcd.conf.d/90-reading.conf"
 NOTIFY = "/etc/dhetcd/notify.conf"
+CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 
 
 class ReadingCase(LabCase):
@@ -102,6 +103,44 @@ class Reading(ReadingCase):
         self.wait("the mail has come", lambda: job in self.mailed("dh1"))
         self.assertIn(f"/config.yaml on {address(1)} was not rolled back", self.mailed("dh1"))
         self.assertEqual(self.mailed("dh1").count("was not rolled back"), 1, self.mailed("dh1"))
+
+
+class Latin1(ReadingCase):
+    seconds, independent = 15, True
+    lab_options = {"hosts": 2, "members": 1, "keys": 10}
+
+    def bash(self, script):
+        done = self.lab.exec("dh1", ["bash", "-ec", script], check=False, timeout=300)
+        return done.returncode, done.stderr
+
+    def test_arguments_are_rejected(self):
+        self.assertEqual(self.bash(r"dhetcd show $'\xe9'"), (2, 'dhetcd: The argument "?" is not UTF-8\n'))
+        self.assertEqual(self.bash(r"dhetcd backup --reason $'caf\xe9'"),
+                         (2, "dhetcd: The value of --reason= is not UTF-8\n"))
+
+    def test_linked_installer_directory_is_rejected(self):
+        code, said = self.bash(r"mkdir /opt/$'\xe9'; ln -s $'\xe9' /opt/link; "
+                               f"dhetcd plan --installer-dir=/opt/link {address(2)}")
+        self.assertEqual(code, REFUSED, said)
+        self.assertIn("The path /opt/? is not UTF-8", said)
+
+    def test_password_is_rejected(self):
+        password = f"{CLIENTS}/root/password"
+        self.sh(f"cp {password} /root/password; printf 'hunter\\351' >{password}")
+        self.addCleanup(self.sh, f"cp /root/password {password}")
+        said = self.sh("dhetcd backup", check=False)
+        self.assertIn("root/password is not UTF-8", said)
+        self.assertNotIn("hunter", said)
+
+    def test_comments_and_unrelated_names_are_kept(self):
+        files = rf"{CLIENTS}/$'caf\xe9' {CLIENTS}/root/$'caf\xe9' /etc/etcd/dh/latest/$'caf\xe9' " \
+                rf"/etc/dhetcd/dhetcd.conf.d/$'caf\xe9'.conf {CLIENTS}/root/cacert"
+        self.sh("mkdir -p /etc/dhetcd/dhetcd.conf.d")
+        self.assertEqual(self.bash(rf"echo $'# caf\xe9' | tee -a {files} >/dev/null"), (0, ""))
+        for command in ("--json=short config", "backup", f"add {address(2)}", "--json=short cluster"):
+            self.sh(f"dhetcd {command}")
+        self.assertIn("endpoints", self.sh(f"dhetcd --json=short report {self.newest_job()['job']}"))
+        self.assertEqual(self.bash(rf"for f in {files}; do LC_ALL=C grep -qx $'# caf\xe9' $f; done"), (0, ""))
 
 
 class RepeatedKeys(ReadingCase):
