@@ -136,20 +136,12 @@ int view_gather_hosts(Work *w, HostDetail detail, View *v) {
 int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
-        int r;
 
         work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 
         if (flags & SURVEY_FUTURE_FILES)
-                FOREACH_ITEM (h, &hosts, items) {
-                        json_t *request;
-
-                        r = finish_request(w, work_find_host(w, h->address), &request);
-                        if (r < 0)
-                                return r;
-
-                        h->configure = pool_take_json(&pool, request);
-                }
+                FOREACH_ITEM (h, &hosts, items)
+                        h->configure = pool_take_json(&pool, finish_request(w, work_find_host(w, h->address)));
 
         return inspect_survey(&hosts, w->job, flags, v);
 }

@@ -306,9 +306,7 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = nodes_membership(w, NODES_REHEARSAL, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_REHEARSAL, &membership);
 
         const ConfigureRequest request = { .values = c->self->member || (c->self->left_out && c->facts.has_config)
                                                              ? values

@@ -42,13 +42,10 @@ static void finish_done(Finish *f) {
         json_decref(f->values);
 }
 
-static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
+static void make_request(Work *w, const Host *h, bool check, Finish *ret) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
-        int r;
 
-        r = nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
         if (host_leaves(h))
                 add_loopback_names(&ret->membership);
 
@@ -59,35 +56,27 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         ret->request = (ConfigureRequest){ .membership = &ret->membership, .values = ret->values };
         if (!w->request->kind->adds) {
                 ret->request.without = w->request->old;
-                return 0;
+                return;
         }
 
         ret->request.clients = ret->clients = addresses_of_nodes(w);
         ret->request.check = check;
         ret->request.renew = h->joins > 0;
         ret->request.made = h->this_host ? step_generate.name : NULL;
-        return 0;
 }
 
-int finish_request(Work *w, const Host *h, json_t **ret) {
+json_t *finish_request(Work *w, const Host *h) {
         _cleanup_(finish_done) Finish f = {};
-        int r;
 
-        r = make_request(w, h, /* check= */ false, &f);
-        if (r < 0)
-                return r;
+        make_request(w, h, /* check= */ false, &f);
 
-        *ret = configure_request_write(&f.request);
-        return 0;
+        return configure_request_write(&f.request);
 }
 
 int finish_host(Work *w, Host *h, const char *trial, Error **reterr) {
         _cleanup_(finish_done) Finish f = {};
-        int r;
 
-        r = make_request(w, h, /* check= */ trial, &f);
-        if (r < 0)
-                return r;
+        make_request(w, h, /* check= */ trial, &f);
         return host_configure(h->client, w->job, trial ?: step_finish.name, &f.request, CALL_TIMEOUT, reterr);
 }
 
@@ -108,9 +97,7 @@ int finish_clients(Work *w, Host *h, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_AFTER_JOB, &membership);
 
         add_loopback_names(&membership);
         return host_configure(h->client, w->job, step_finish.name,

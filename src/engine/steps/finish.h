@@ -12,4 +12,4 @@ int finish_clients(Work *w, Host *h, Error **reterr) _must_check_;
 
 /* Returns the request that finish_host() sends to Configure, for a job that adds or removes. It holds the members'
  * certificates as their facts have them now; no other thread may refresh those meanwhile. Caller frees. */
-int finish_request(Work *w, const Host *h, json_t **ret) _must_check_;
+json_t *finish_request(Work *w, const Host *h);

@@ -66,14 +66,11 @@ static int package_covers(Work *w, const PackageInfo *package, Error **reterr) {
 static int call_generator(Work *w, Error **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
-        int r;
 
         if (!nodes)
                 return -ENOENT;
 
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_DURING_JOB, &membership);
 
         const GenerateRequest request = {
                 .servers = nodes,

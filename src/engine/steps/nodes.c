@@ -122,7 +122,7 @@ static bool has_certificates(const TlsFacts *tls) {
         return (tls->peer.chain && *tls->peer.chain) || !tls->peer.trust;
 }
 
-int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
+void nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
         _cleanup_json_ json_t *resolved = resolve_endpoints();
 
         *ret = (MembershipRecord){ .certificates_known = moment == NODES_AFTER_JOB };
@@ -146,7 +146,6 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
                         ret->certificates_known = false;
                 add_tls(w, ret, node, h);
         }
-        return 0;
 }
 
 void nodes_removed_by_jobs(MembershipRecord *ret) {

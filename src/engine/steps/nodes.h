@@ -13,7 +13,7 @@ typedef enum NodesMoment {
 } NodesMoment;
 
 /* Returns the membership of a request, by the roster and the hosts' facts. It borrows nothing. */
-int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) _must_check_;
+void nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret);
 
 /* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
 void nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret);

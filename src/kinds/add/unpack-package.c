@@ -122,9 +122,7 @@ static int unpack_apply(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_DURING_JOB, &membership);
 
         r = on_hosts_with(w, NULL, prepare_host, &(UnpackRequest){ .settings = settings, .membership = &membership },
                           reterr);

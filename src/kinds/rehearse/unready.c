@@ -80,9 +80,7 @@ int unready_try_packager(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_DURING_JOB, &membership);
 
         work_progress(w, "no new node is ready, so config_packager.sh runs on copies on %s", member->address);
         return call_packager(w, member, (UnpackRequest){ .settings = settings, .membership = &membership }, reterr);

@@ -30,9 +30,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_DURING_JOB, &membership);
 
         r = deliver_package(w, h, reterr);
         if (r < 0)

@@ -67,11 +67,7 @@ static bool lacks_trust(Work *w, const Host *h) {
 
 /* The members are named with their future certificates. Nothing is dropped, since these are not all that there are. */
 static int future_membership(const Work *w, MembershipRecord *ret) {
-        int r;
-
-        r = nodes_membership(w, NODES_DURING_JOB, ret);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_DURING_JOB, ret);
 
         FOREACH_ITEM (node, ret, members) {
                 if (!json_object_get(NOTES(w, renew_notes).tls, node->address)) /* --partial has left it out */

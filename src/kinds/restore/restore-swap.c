@@ -130,15 +130,10 @@ static int configure_host(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL), *trust = trust_of_unpacked(w);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = NULL;
-        int r;
 
-        values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
-        if (!values)
-                return -EILSEQ;
+        values = JSON_STRINGS("initial-cluster", cluster, "initial-cluster-state", "new");
 
-        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
-        if (r < 0)
-                return r;
+        nodes_membership(w, NODES_AFTER_JOB, &membership);
 
         if (is_between_phases())
                 membership.certificates_known = false;

@@ -20,12 +20,8 @@ static int unpack_on_fresh_host(Work *w, Host *h, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
-        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state", "new");
-        if (!values)
-                return -EILSEQ;
-        r = nodes_membership(w, NODES_REHEARSAL, &membership);
-        if (r < 0)
-                return r;
+        values = JSON_STRINGS("name", h->name, "initial-cluster", cluster, "initial-cluster-state", "new");
+        nodes_membership(w, NODES_REHEARSAL, &membership);
 
         /* A unit that is left from before would start an empty cluster on this configuration. */
         r = restore_act(w, h, step, "block", reterr);
