@@ -14,7 +14,7 @@ static void add_installer_result(HistoryChange *change, const Job *j) {
                 return;
 
         if (j)
-                state = j->audit.own_end ? j->audit.own_end->state : job_state_to_string(j->state);
+                state = j->record.own_end ? j->record.own_end->state : job_state_to_string(j->state);
         if (streq(state, "failed"))
                 change->outcome = state;
         else

@@ -25,7 +25,7 @@ const char *job_action_to_start(const JobKind *kind, const JobOptions *options) 
 }
 
 const char *job_action_to_cancel(const Job *j, uid_t uid) {
-        return uid == j->uid ? job_action_to_start(j->kind, &j->options) : POLKIT_ROLLBACK;
+        return uid == j->record.order.uid ? job_action_to_start(j->kind, &j->record.order.options) : POLKIT_ROLLBACK;
 }
 
 /* ---- requests ---- */
@@ -35,10 +35,10 @@ int job_check_idle(const JobQueue *q, Error **reterr) {
         _cleanup_free_ char *what = NULL;
 
         /* A repetition that gives way to a request does not block that request. */
-        if (!ahead || (ahead->options.repeats && ahead->not_repeated && job_queue_open(q) == 1))
+        if (!ahead || (ahead->record.order.options.repeats && ahead->record.not_repeated && job_queue_open(q) == 1))
                 return 0;
 
-        what = job_phrase(ahead->kind->doing, ahead->nodes);
+        what = job_phrase(ahead->kind->doing, ahead->record.order.nodes);
         return fail(reterr, -EBUSY, "Job %s (%s) is %s", ahead->id, what, job_state_to_string(ahead->state),
                     advise("Wait for it to finish", "dhetcd watch %s", ahead->id));
 }
@@ -91,7 +91,7 @@ int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options,
 
 /* Neither of its two hosts has the log of all steps. */
 static int refuse_taken_over(const Job *j, Error **reterr) {
-        _cleanup_free_ char *nodes = strv_join(j->nodes, " && dhetcd remove ");
+        _cleanup_free_ char *nodes = strv_join(j->record.order.nodes, " && dhetcd remove ");
 
         return fail(reterr, -EINVAL, "Job %s was ended by a takeover, and cannot be rolled back", j->id,
                     advise("To take its nodes out of the cluster", "dhetcd remove " SHELL_TEXT, nodes));
@@ -107,7 +107,7 @@ int job_check_rollback(const Job *j, Error **reterr) {
         if (j->state == JOB_STUCK)
                 return fail(reterr, -EINVAL, "Job %s is stuck", j->id,
                             advise("Recover it first", "dhetcd recover %s", j->id));
-        if (j->taken_over_from && j->state != JOB_ROLLED_BACK)
+        if (j->record.taken_over_from && j->state != JOB_ROLLED_BACK)
                 return refuse_taken_over(j, reterr);
         return 0;
 }
@@ -135,31 +135,31 @@ const Job *job_blocked_by(const JobQueue *q, const JobKind *kind, const HostLock
 
 const char *job_next_verb(const Job *j, TxnState log) {
         /* A rollback that is stuck is retried like any job, and goes on backwards from its log. */
-        if (j->revert && j->attempts == 0 && log != TXN_ROLLED_BACK && log != TXN_STUCK)
+        if (j->record.revert && j->attempts == 0 && log != TXN_ROLLED_BACK && log != TXN_STUCK)
                 return "revert";
 
         switch (log) {
         case TXN_EMPTY:
-                return j->attempts == 0 && !j->cancel ? "run" : NULL;
+                return j->attempts == 0 && !j->record.cancel ? "run" : NULL;
         case TXN_RUNNING:
         case TXN_UNDOING:
         case TXN_FORWARD:
                 return j->attempts < JOB_ATTEMPTS_MAX ? "recover" : NULL;
         case TXN_STUCK:
-                return j->recover ? "retry" : NULL;
+                return j->record.recover ? "retry" : NULL;
         default:
                 return NULL;
         }
 }
 
 bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb) {
-        if (j->revert || streq(verb, "recover") || streq(verb, "retry"))
+        if (j->record.revert || streq(verb, "recover") || streq(verb, "retry"))
                 return false;
         return log == TXN_EMPTY || log == TXN_RUNNING || (log == TXN_FORWARD && j->kind->runs_installer);
 }
 
 static bool is_canceled_outright(const Job *j) {
-        return j->cancel && !j->spare_installer;
+        return j->record.cancel && !j->record.spare_installer;
 }
 
 bool job_cancel_spares_installer(const Job *j, const StopFacts *facts) {
@@ -169,7 +169,7 @@ bool job_cancel_spares_installer(const Job *j, const StopFacts *facts) {
 }
 
 StopEffect job_stop_effect(const Job *j, const StopFacts *facts) {
-        if (j->revert || is_canceled_outright(j))
+        if (j->record.revert || is_canceled_outright(j))
                 return STOP_WAITS;
         if (!j->kind->runs_installer || j->state == JOB_QUEUED)
                 return STOP_CANCELS;
@@ -177,7 +177,7 @@ StopEffect job_stop_effect(const Job *j, const StopFacts *facts) {
         /* The installer has to complete what it has started, even if the last promotion overtook an earlier request. */
         if (facts->promoted && facts->installer_started)
                 return STOP_LEAVES_JOB;
-        if (j->cancel)
+        if (j->record.cancel)
                 return STOP_WAITS;
         if (facts->installer_running || !facts->log_readable)
                 return STOP_LEAVES_JOB;
@@ -189,7 +189,8 @@ const Job *job_find_canceling(const JobQueue *q, char *const *nodes) {
                 const Job *j = q->jobs[i];
 
                 STRV_FOREACH (node, nodes)
-                        if (j->cancel && job_state_is_open(j->state) && strv_contains(j->nodes, *node))
+                        if (j->record.cancel && job_state_is_open(j->state) &&
+                            strv_contains(j->record.order.nodes, *node))
                                 return j;
         }
         return NULL;
@@ -202,7 +203,7 @@ bool job_queue_may_retry(const JobQueue *q) {
 bool job_queue_may_exchange_history(const JobQueue *q) {
         const Job *j = job_queue_running(q);
 
-        return !j || !j->kind->adds || j->recover || j->revert;
+        return !j || !j->kind->adds || j->record.recover || j->record.revert;
 }
 
 /* ---- the end ---- */
@@ -211,7 +212,7 @@ bool job_queue_may_exchange_history(const JobQueue *q) {
 static char *list_own_nodes(const Job *j, const JobResult *result) {
         _cleanup_strv_ char **nodes = NULL;
 
-        STRV_FOREACH (node, j->nodes)
+        STRV_FOREACH (node, j->record.order.nodes)
                 if (!strv_contains(result->already_members, *node))
                         strv_append(&nodes, *node);
         return strv_join_and(nodes);
@@ -242,7 +243,7 @@ static JobState rollback_ending(const Job *j, const JobResult *result, Error **r
 }
 
 static Error *removal_text(const Job *j) {
-        const char *node = j->nodes[0], *old = j->options.old;
+        const char *node = j->record.order.nodes[0], *old = j->record.order.options.old;
 
         if (!old)
                 return error_new("removed %s from the etcd cluster", node);
@@ -280,11 +281,12 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
                 return JOB_RESCUED;
         }
 
-        if (j->revert)
+        if (j->record.revert)
                 return rollback_ending(j, result, ret_text);
 
         /* A crash is no refusal. However, only a refused takeover can be requested again. */
-        if (result->crashed && !j->taken_over_from && (result->state == TXN_EMPTY || result->state == TXN_REFUSED)) {
+        if (result->crashed && !j->record.taken_over_from &&
+            (result->state == TXN_EMPTY || result->state == TXN_REFUSED)) {
                 *ret_text =
                         error_new("%s%s; nothing was changed", result->state == TXN_EMPTY ? "the worker crashed: " : "",
                                   reason, advise("For details, run", "journalctl -u " DHETCD_JOB_UNIT, j->id));
@@ -302,14 +304,14 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
                 *ret_text = error_copy(reason ?: PLAIN("failed"));
                 return JOB_FAILED;
         case TXN_REFUSED:
-                if (j->cancel) {
+                if (j->record.cancel) {
                         *ret_text = error_new("nothing was changed");
                         return JOB_CANCELED;
                 }
                 *ret_text = error_copy(reason ?: PLAIN("refused by a check; nothing was changed"));
                 return JOB_REFUSED;
         case TXN_EMPTY:
-                if (j->cancel) {
+                if (j->record.cancel) {
                         *ret_text = error_new("it had not started, and nothing was changed");
                         return JOB_CANCELED;
                 }
@@ -326,7 +328,7 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
 }
 
 Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log) {
-        Job *named = job_queue_find(q, j->options.ends_job);
+        Job *named = job_queue_find(q, j->record.order.options.ends_job);
 
         if (!j->kind->leaves_out || !named || (log != TXN_SUCCEEDED && log != TXN_FAILED))
                 return NULL;

@@ -16,7 +16,9 @@ void job_queue_done(JobQueue *q) {
 
 /* Two jobs of one microsecond are ordered by their ids, so that a restart finds the same order. */
 static bool goes_before(const Job *a, const Job *b) {
-        return a->queued_usec != b->queued_usec ? a->queued_usec < b->queued_usec : strcmp(a->id, b->id) < 0;
+        return a->record.order.queued_usec != b->record.order.queued_usec
+                       ? a->record.order.queued_usec < b->record.order.queued_usec
+                       : strcmp(a->id, b->id) < 0;
 }
 
 int job_queue_add(JobQueue *q, Job *j) {
@@ -77,7 +79,7 @@ Job *job_queue_running(const JobQueue *q) {
                 return q->active;
 
         for (size_t i = 0; i < q->n; i++)
-                if (q->jobs[i]->state == JOB_RUNNING && !q->jobs[i]->revert)
+                if (q->jobs[i]->state == JOB_RUNNING && !q->jobs[i]->record.revert)
                         return q->jobs[i];
         return first_in_state(q, JOB_RUNNING);
 }
@@ -104,8 +106,9 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next) {
                 Job *j = q->jobs[i];
                 uint64_t deadline;
 
-                if (j->state != JOB_QUEUED || j->options.wait_timeout <= 0 ||
-                    __builtin_add_overflow(j->queued_usec, j->options.wait_timeout, &deadline))
+                if (j->state != JOB_QUEUED || j->record.order.options.wait_timeout <= 0 ||
+                    __builtin_add_overflow(j->record.order.queued_usec, j->record.order.options.wait_timeout,
+                                           &deadline))
                         continue;
                 if (deadline <= now)
                         expired = expired ?: j;
@@ -118,7 +121,7 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next) {
 }
 
 static size_t reason_index(const Job *j) {
-        const char *reason = j->options.reason;
+        const char *reason = j->record.order.options.reason;
 
         if (!reason)
                 return 0;
@@ -134,7 +137,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         uint64_t newest = 0, second = 0;
 
         for (size_t i = 0; i < q->n; i++) {
-                uint64_t ended = q->jobs[i]->ended_usec;
+                uint64_t ended = q->jobs[i]->record.ended_usec;
 
                 if (ended > newest) {
                         second = newest;
@@ -157,11 +160,11 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                         intact[reason] += !j->damaged;
                         if ((j->damaged ? backups : intact)[reason] > keep->keep_backups)
                                 return j;
-                } else if (j->kind->routine || j->options.idle) {
+                } else if (j->kind->routine || j->record.order.options.idle) {
                         if (++routine > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||
-                           (now > j->ended_usec && now - j->ended_usec > keep->keep_days * USEC_PER_DAY))
+                           (now > j->record.ended_usec && now - j->record.ended_usec > keep->keep_days * USEC_PER_DAY))
                         return j;
         }
         return NULL;

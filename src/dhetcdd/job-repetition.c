@@ -71,10 +71,10 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
         txn_load_notes(jobs_dir, j->id, job_notes_type(), &pool, &notes);
 
         const RepetitionFacts facts = {
-                .options = &j->options,
+                .options = &j->record.order.options,
                 .notes = &notes,
-                .stopped = j->stopped || j->cancel,
-                .taken_over = j->taken_over_from,
+                .stopped = j->record.stopped || j->record.cancel,
+                .taken_over = j->record.taken_over_from,
                 .other_job = has_other_change(q, j),
                 .turned_off = config_load(NULL, &config, NULL, NULL) >= 0 && !config->install_repeats,
                 .now = now_real(),
@@ -82,23 +82,24 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
         if (!repetition_is_due(&facts, ret_why))
                 return NULL;
 
-        if (job_new(j->kind, j->nodes, &j->options, j->uid, &second) < 0) {
+        if (job_new(j->kind, j->record.order.nodes, &j->record.order.options, j->record.order.uid, &second) < 0) {
                 *ret_why = "no job ID could be generated";
                 return NULL;
         }
 
-        second->units = strv_copy(j->units);
-        job_options_set(&second->options, "repeats", json_string(j->id));
-        job_options_set(&second->options, OPTION_AFTER_BOOT, json_boolean(streq(notes.interrupted, INTERRUPTED_HOST)));
+        job_add_units(second, j->record.order.units);
+        job_options_set(&second->record.order.options, "repeats", json_string(j->id));
+        job_options_set(&second->record.order.options, OPTION_AFTER_BOOT,
+                        json_boolean(streq(notes.interrupted, INTERRUPTED_HOST)));
 
         /* The job of a timer would leave the installation unfinished. */
-        job_options_remove(&second->options, "timer");
+        job_options_remove(&second->record.order.options, "timer");
         return second;
 }
 
 Job *job_find_repetition(const JobQueue *q, const Job *j) {
         for (size_t i = 0; i < q->n; i++)
-                if (streq(q->jobs[i]->options.repeats, j->id))
+                if (streq(q->jobs[i]->record.order.options.repeats, j->id))
                         return q->jobs[i];
         return NULL;
 }

@@ -18,7 +18,7 @@
 static bool was_member(const JobView *view, const Job *j, const RosterHost *host) {
         if (strv_contains(view->notes.already_members, host->address))
                 return true;
-        return host->member_id != 0 && !(j->kind->adds && strv_contains(j->nodes, host->address));
+        return host->member_id != 0 && !(j->kind->adds && strv_contains(j->record.order.nodes, host->address));
 }
 
 static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host) {
@@ -59,7 +59,7 @@ static void add_hosts(JobView *view, const Job *j, const char *jobs_dir) {
 static void inherit_steps(JobView *view, const Job *j, const char *jobs_dir) {
         JobNotes first;
 
-        txn_load_notes(jobs_dir, j->options.repeats, job_notes_type(), &view->pool, &first);
+        txn_load_notes(jobs_dir, j->record.order.options.repeats, job_notes_type(), &view->pool, &first);
         view->notes.steps = first.steps;
         view->notes.unfinished_installation = first.unfinished_installation;
 }
@@ -85,10 +85,10 @@ void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         job_read_notes(records, &ret->pool, &ret->notes);
 
         ret->partial = job_is_partial(j->kind, records);
-        ret->canceled = j->cancel && !txn_records_have_failure(records);
+        ret->canceled = j->record.cancel && !txn_records_have_failure(records);
         ret->cnf_restored = ret->notes.undone_step;
         ret->installer_ran = ret->notes.installer_began_usec > 0;
-        if (j->options.repeats && r >= 0 && (state == TXN_EMPTY || state == TXN_REFUSED))
+        if (j->record.order.options.repeats && r >= 0 && (state == TXN_EMPTY || state == TXN_REFUSED))
                 inherit_steps(ret, j, jobs_dir);
         if (ret->notes.steps) {
                 ret->next_steps = ret->notes.steps->next;

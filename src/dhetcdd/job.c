@@ -12,76 +12,58 @@
 #include "basic/string-util.h"
 #include "kinds/kinds.h"
 
-DEFINE_RECORD(JobAudit, job_audit,
-        FIELD_RECORD(requested_by, requester),
-        FIELD_RECORD(taken_over_by, requester),
-        FIELD_RECORD(own_end, recorded_end),
-        FIELD_LIST(rollbacks, job_rollback, .empty = EMPTY_OMIT));
-
 Job *job_free(Job *j) {
         if (!j)
                 return NULL;
-        strv_free(j->nodes);
-        strv_free(j->units);
-        job_options_done(&j->options);
-        job_audit_done(&j->audit);
-        free(j->problem);
-        free(j->user);
-        free(j->text);
-        free(j->text_prefix);
-        free(j->repeated_by);
-        free(j->not_repeated);
-        free(j->taken_over_from);
-        free(j->why_revert);
-        free(j->stuck_text);
-        free(j->without);
+        free((char *) j->record.text);
+        free((Error *) j->record.problem);
+        pool_free(j->pool);
         free(j);
         return NULL;
 }
 
+static Job *make_job(const JobKind *kind, const char *id, JobState state, const JobRecord *record) {
+        Job *j = xcalloc(1, sizeof(Job));
+        JobRecord pooled = *record;
+
+        j->kind = kind;
+        j->state = state;
+        memcpy(j->id, id, sizeof(j->id));
+
+        pooled.text = NULL;
+        pooled.problem = NULL;
+        record_copy(job_record_type(), &pooled, &j->pool, &j->record);
+        job_set_text(j, record->text ?: "");
+        job_set_problem(j, record->problem);
+        return j;
+}
+
 int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, uint32_t uid, Job **ret) {
-        _cleanup_(job_freep) Job *j = xcalloc(1, sizeof(Job));
+        _cleanup_free_ char *user = user_name(uid);
+        const JobOrder order = {
+                .nodes = nodes, .options = *options, .uid = uid, .user = user, .queued_usec = now_real()
+        };
+        char id[JOB_ID_DIGITS + 1];
         int r;
 
-        r = job_random_id(j->id);
+        r = job_random_id(id);
         if (r < 0)
                 return r;
 
-        j->kind = kind;
-        j->nodes = strv_copy(nodes);
-        j->uid = uid;
-        j->user = user_name(uid);
-        j->options = job_options_copy(options);
-        j->queued_usec = now_real();
-        *ret = TAKE_PTR(j);
+        *ret = make_job(kind, id, JOB_QUEUED, &(JobRecord){ .order = order });
         return 0;
 }
 
 void job_set_text(Job *j, const char *text) {
         char *copy = text_make_valid(text_limit(text, JOB_TEXT_MAX, /* printable= */ false));
 
-        free(j->text);
-        j->text = copy;
+        free((char *) j->record.text);
+        j->record.text = copy;
 }
 
 void job_set_problem(Job *j, const Error *result) {
-        free(j->problem);
-        j->problem = error_limit(result, JOB_TEXT_MAX);
-}
-
-/* Stores a copy, so `audit` may point into the present one. */
-static int set_audit(Job *j, const JobAudit *audit) {
-        _cleanup_json_ json_t *json = job_audit_write(audit);
-        JobAudit copy;
-        int r;
-
-        r = job_audit_read(json, &copy, NULL);
-        if (r < 0)
-                return r;
-
-        job_audit_done(&j->audit);
-        j->audit = copy;
-        return 0;
+        free((Error *) j->record.problem);
+        j->record.problem = error_limit(result, JOB_TEXT_MAX);
 }
 
 void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) {
@@ -102,84 +84,72 @@ void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by
         strv_append_once(units, by->unit);
 }
 
-int job_set_requester(Job *j, const Requester *by) {
-        job_list_units(j->kind, j->nodes, by, &j->units);
+void job_add_units(Job *j, char *const *units) {
+        char **all = NULL; /* An empty list is omitted from job.json. */
 
-        return set_audit(j,
-                         &(JobAudit){ .requested_by = &(Requester){ by->user, by->unit, j->options.request_reason } });
+        STRV_FOREACH (unit, j->record.order.units)
+                strv_append(&all, *unit);
+        STRV_FOREACH (unit, units)
+                strv_append_once(&all, *unit);
+        j->record.order.units = pool_take_strv(&j->pool, all);
 }
 
-/* Keeps the first `n` rollbacks, as far as there is room, and appends one. */
-static int set_last_rollback(Job *j, JobAudit audit, size_t n, const JobRollback *last) {
-        JobRollback list[JOB_ROLLBACKS_MAX];
-        size_t count = 0;
+void job_set_requester(Job *j, const Requester *by) {
+        Requester *copy = pool_calloc(&j->pool, 1, sizeof(Requester));
+        JobOrder *order = &j->record.order;
+        _cleanup_strv_ char **units = NULL;
 
-        for (size_t i = n < JOB_ROLLBACKS_MAX ? 0 : n + 1 - JOB_ROLLBACKS_MAX; i < n; i++)
-                list[count++] = audit.rollbacks[i];
-        list[count++] = *last;
+        job_list_units(j->kind, order->nodes, by, &units);
+        job_add_units(j, units);
 
-        audit.rollbacks = list;
-        audit.n_rollbacks = count;
-        return set_audit(j, &audit);
+        record_copy(requester_type(), by, &j->pool, copy);
+        copy->reason = pool_strdup(&j->pool, order->options.request_reason);
+        order->requested_by = copy;
 }
 
-int job_add_rollback(Job *j, const Requester *by, bool force) {
-        RecordedEnd own = { .state = job_state_to_string(j->state), .text = j->text, .ended_usec = j->ended_usec };
-        JobRollback rollback = { .requested_by = *by, .force = force, .queued_usec = now_real() };
-        JobAudit audit = j->audit;
+void job_add_rollback(Job *j, const Requester *by, bool force) {
+        const JobRollback rollback = { .requested_by = *by, .force = force, .queued_usec = now_real() };
+        JobRecord *record = &j->record;
+        size_t kept = record->n_rollbacks < JOB_ROLLBACKS_MAX ? record->n_rollbacks : JOB_ROLLBACKS_MAX - 1;
+        JobRollback *list = pool_calloc(&j->pool, kept + 1, sizeof(JobRollback));
 
-        if (!audit.own_end)
-                audit.own_end = &own;
-        return set_last_rollback(j, audit, audit.n_rollbacks, &rollback);
+        if (!record->own_end) {
+                RecordedEnd *own = pool_calloc(&j->pool, 1, sizeof(RecordedEnd));
+
+                *own = (RecordedEnd){ job_state_to_string(j->state), pool_strdup(&j->pool, record->text),
+                                      record->ended_usec };
+                record->own_end = own;
+        }
+
+        for (size_t i = 0; i < kept; i++)
+                list[i] = record->rollbacks[record->n_rollbacks - kept + i];
+        record_copy(job_rollback_type(), &rollback, &j->pool, list + kept);
+        record->rollbacks = list;
+        record->n_rollbacks = kept + 1;
 }
 
-int job_close_rollback(Job *j, JobState state, const char *text) {
-        _cleanup_free_ char *limited = NULL;
-        size_t n = j->audit.n_rollbacks;
-        JobRollback last;
+void job_close_rollback(Job *j, JobState state, const char *text) {
+        JobRollback *list = (JobRollback *) j->record.rollbacks;
+        size_t n = j->record.n_rollbacks;
 
-        if (n == 0 || j->audit.rollbacks[n - 1].end.state)
-                return 0;
+        if (n == 0 || list[n - 1].end.state)
+                return;
 
-        limited = text_limit(text, JOB_TEXT_MAX, /* printable= */ true);
-
-        last = j->audit.rollbacks[n - 1];
-        last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
-        return set_last_rollback(j, j->audit, n - 1, &last);
+        text = pool_take(&j->pool, text_limit(text, JOB_TEXT_MAX, /* printable= */ true));
+        list[n - 1].end = (RecordedEnd){ .state = job_state_to_string(state), .text = text, .ended_usec = now_real() };
 }
 
 JobRecord job_to_record(const Job *j) {
-        return (JobRecord){
-                .order.job = j->id,
-                .order.kind = j->kind->name,
-                .order.nodes = j->nodes,
-                .order.units = j->units,
-                .order.options = j->options,
-                .order.uid = j->uid,
-                .order.user = j->user,
-                .order.requested_by = j->audit.requested_by,
-                .order.queued_usec = j->queued_usec,
-                .ended_usec = j->ended_usec,
-                .state = job_state_to_string(j->state),
-                .text = j->text ?: "",
-                .text_prefix = job_state_is_open(j->state) ? NULL : j->text_prefix,
-                .cancel = j->cancel,
-                .spare_installer = j->spare_installer,
-                .stopped = j->stopped,
-                .repeated_by = j->repeated_by,
-                .not_repeated = j->not_repeated,
-                .taken_over_from = j->taken_over_from,
-                .revert = j->revert,
-                .why_revert = j->why_revert,
-                .stuck_text = j->stuck_text,
-                .recover = j->recover,
-                .without = j->without,
-                .taken_over_by = j->audit.taken_over_by,
-                .own_end = j->audit.own_end,
-                .rollbacks = j->audit.rollbacks,
-                .n_rollbacks = j->audit.n_rollbacks,
-                .problem = job_state_is_open(j->state) ? NULL : j->problem,
-        };
+        JobRecord record = j->record;
+
+        record.order.job = j->id;
+        record.order.kind = j->kind->name;
+        record.state = job_state_to_string(j->state);
+        if (job_state_is_open(j->state)) {
+                record.text_prefix = NULL;
+                record.problem = NULL;
+        }
+        return record;
 }
 
 json_t *job_to_json(const Job *j) {
@@ -196,53 +166,20 @@ bool job_nodes_are_valid(char *const *nodes) {
 }
 
 int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
-        _cleanup_(job_freep) Job *j = xcalloc(1, sizeof(Job));
         const JobOrder *order = &record->order;
-        const JobAudit audit = {
-                .requested_by = order->requested_by,
-                .taken_over_by = record->taken_over_by,
-                .own_end = record->own_end,
-                .rollbacks = record->rollbacks,
-                .n_rollbacks = record->n_rollbacks,
-        };
+        const JobKind *kind = job_kind_from_string(order->kind);
+        JobState state = job_state_from_string(record->state);
 
-        j->state = job_state_from_string(record->state);
-        j->kind = job_kind_from_string(order->kind);
-        if (!j->kind)
+        if (!kind)
                 return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
-        if (!job_id_is_valid(order->job) || !order->options.json || j->state < 0)
+        if (!job_id_is_valid(order->job) || !order->options.json || state < 0)
                 return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");
         if (!job_nodes_are_valid(order->nodes))
                 return fail(reterr, -EBADMSG, "its nodes are not a list of 1 to %u addresses", JOB_NODES_MAX);
 
-        memcpy(j->id, order->job, sizeof(j->id));
-        j->nodes = strv_copy(order->nodes);
-        j->uid = order->uid < 0 ? 0 : (uint32_t) order->uid;
-        j->queued_usec = order->queued_usec;
-        j->ended_usec = record->ended_usec;
-        j->cancel = record->cancel;
-        j->spare_installer = record->spare_installer;
-        j->stopped = record->stopped;
-        j->revert = record->revert;
-        j->recover = record->recover;
-        j->options = job_options_copy(&order->options);
-        job_set_text(j, record->text ?: "");
-        j->user = copy_or_null(order->user);
-        j->repeated_by = copy_or_null(record->repeated_by);
-        j->not_repeated = copy_or_null(record->not_repeated);
-        j->taken_over_from = copy_or_null(record->taken_over_from);
-        j->without = copy_or_null(record->without);
-        j->why_revert = copy_or_null(record->why_revert);
-        j->text_prefix = copy_or_null(record->text_prefix);
-        j->stuck_text = copy_or_null(record->stuck_text);
-        if (set_audit(j, &audit) < 0)
-                return -EILSEQ;
-        STRV_FOREACH (unit, order->units)
-                strv_append(&j->units, *unit);
-        if (record->problem)
-                job_set_problem(j, record->problem);
-
-        *ret = TAKE_PTR(j);
+        *ret = make_job(kind, order->job, state, record);
+        if (order->uid < 0)
+                (*ret)->record.order.uid = 0;
         return 0;
 }
 

@@ -18,43 +18,19 @@
 
 #define JOB_ROLLBACKS_MAX 20U /* older ones are only in the journal */
 
-/* Who asked for what, as in JobRecord. */
-typedef struct JobAudit {
-        Pool *pool;
-        const Requester *requested_by, *taken_over_by;
-        const RecordedEnd *own_end;
-        const JobRollback *rollbacks;
-        size_t n_rollbacks;
-} JobAudit;
-DECLARE_RECORD(JobAudit, job_audit);
-
 typedef struct Job {
+        /* What job.json stores. Its members point into `pool`, and stay valid as long as the job. Only `text` and
+         * `problem` are freed when they are replaced, because they change often. */
+        JobRecord record;
+        Pool *pool;
+
+        /* job_to_record() derives the record's ID, kind and state from these. Do not read them from `record`. */
         char id[JOB_ID_DIGITS + 1];
         const JobKind *kind;
-        char **nodes;
-        char **units; /* as in JobOrder */
-        JobOptions options;
-        uint32_t uid;
-        char *user;                       /* its name; NULL where that is not known */
-        uint64_t queued_usec, ended_usec; /* CLOCK_REALTIME */
-        JobAudit audit;
-        Error *problem; /* of its newest result, or NULL */
         JobState state;
-        char *text;
-        char *text_prefix;    /* as in JobRecord */
-        bool cancel;          /* asked to go back; survives a restart of the daemon */
-        bool spare_installer; /* as in JobRecord */
-        bool stopped;         /* as in JobRecord */
-        bool revert;          /* succeeded, and being rolled back; survives too */
-        char *why_revert;
 
-        char *repeated_by, *not_repeated; /* as in JobRecord */
-        char *taken_over_from;            /* the address of its own host, where this is another one; else NULL */
-
-        bool recover;             /* asked to recover what is stuck; survives, too */
-        char *without;            /* … leaving out this host; NULL: none */
-        bool retry;               /* … by the timer: for a short while only; in memory only, as these: */
-        char *stuck_text;         /* with what it was stuck before it was asked */
+        /* These are only in memory. */
+        bool retry;               /* the timer has asked for the recovery, which then only tries for a short while */
         bool cancel_was_called;   /* by CancelJob; a stop of a unit does not count */
         bool worker_crashed;      /* before it had written anything to the job log */
         bool unsaved;             /* the disk did not take its newest state yet */
@@ -64,7 +40,7 @@ typedef struct Job {
         unsigned attempts;        /* transient units that this daemon started for it */
 } Job;
 
-/* A new queued job with an id of its own. `nodes` and `options` are copied (the options shallowly). */
+/* A new queued job with an id of its own. `nodes` and `options` are copied. */
 int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, uint32_t uid, Job **ret) _must_check_;
 Job *job_free(Job *j);
 DEFINE_CLEANUP(Job *, job_free)
@@ -73,17 +49,18 @@ void job_set_text(Job *j, const char *text);
 
 void job_set_problem(Job *j, const Error *result);
 
-int job_set_requester(Job *j, const Requester *by) _must_check_; /* of a new job */
+void job_set_requester(Job *j, const Requester *by); /* of a new job */
+void job_add_units(Job *j, char *const *units);
 
 /* Appends the units whose journals show a request: that of each node that is added, and ours that has asked. */
 void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units);
 
 /* The context of an event that belongs to the job's audit. */
-#define JOB_CONTEXT(j) (&(EventContext){ .job = (j)->id, .job_units = (j)->units })
+#define JOB_CONTEXT(j) (&(EventContext){ .job = (j)->id, .job_units = (j)->record.order.units })
 
 /* Add a rollback to the record of a finished job, and its end. The latter does nothing unless one is open. */
-int job_add_rollback(Job *j, const Requester *by, bool force) _must_check_;
-int job_close_rollback(Job *j, JobState state, const char *text);
+void job_add_rollback(Job *j, const Requester *by, bool force);
+void job_close_rollback(Job *j, JobState state, const char *text);
 
 bool job_nodes_are_valid(char *const *nodes); /* 1 to JOB_NODES_MAX addresses */
 

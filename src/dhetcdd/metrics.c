@@ -27,7 +27,8 @@ static const Job *last_ended(const JobQueue *q) {
         const Job *last = NULL;
 
         for (size_t i = 0; i < q->n; i++)
-                if (!job_state_is_open(q->jobs[i]->state) && (!last || q->jobs[i]->ended_usec >= last->ended_usec))
+                if (!job_state_is_open(q->jobs[i]->state) &&
+                    (!last || q->jobs[i]->record.ended_usec >= last->record.ended_usec))
                         last = q->jobs[i];
         return last;
 }
@@ -39,10 +40,10 @@ static void put_last_backup(FILE *f, const JobQueue *q, const StoredBackups *sto
                 const Job *j = q->jobs[i];
 
                 /* Another host may have made the night's backup instead. */
-                if (streq(j->options.reason, BACKUP_NIGHTLY) && !stored_backups_find(stored, j->id))
+                if (streq(j->record.order.options.reason, BACKUP_NIGHTLY) && !stored_backups_find(stored, j->id))
                         continue;
-                if (j->kind->is_backup && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
-                        newest = j->ended_usec;
+                if (j->kind->is_backup && j->state == JOB_SUCCEEDED && j->record.ended_usec > newest)
+                        newest = j->record.ended_usec;
         }
         textfile_header(f, "dhetcd_last_backup_timestamp_seconds",
                         "When the last successful backup on this host ended; 0 if there is none.");
@@ -72,10 +73,12 @@ static void put_result(FILE *f, const Job *j) {
         textfile_header(f, "dhetcd_last_job_success", "Whether the last job succeeded.");
         fprintf(f, "dhetcd_last_job_success %d\n", j->state == JOB_SUCCEEDED);
         textfile_header(f, "dhetcd_last_job_end_timestamp_seconds", "When the last job ended.");
-        fprintf(f, "dhetcd_last_job_end_timestamp_seconds %.3f\n", (double) j->ended_usec / USEC_PER_SEC);
+        fprintf(f, "dhetcd_last_job_end_timestamp_seconds %.3f\n", (double) j->record.ended_usec / USEC_PER_SEC);
         textfile_header(f, "dhetcd_last_job_duration_seconds", "Time from the request of the last job to its end.");
         fprintf(f, "dhetcd_last_job_duration_seconds %.3f\n",
-                j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
+                j->record.ended_usec > j->record.order.queued_usec
+                        ? (double) (j->record.ended_usec - j->record.order.queued_usec) / USEC_PER_SEC
+                        : 0.0);
 }
 
 static void count_steps(const Job *j, const char *jobs_dir, Steps *s) {

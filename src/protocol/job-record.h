@@ -90,17 +90,17 @@ typedef struct JobRecord {
         const char *state; /* the name of a JobState */
         const char *text;
         const char *text_prefix; /* the warning that was put before the result, with its separator; NULL up to 1.7.0 */
-        bool cancel;
+        bool cancel;             /* the job was asked to roll back */
         bool spare_installer; /* the cancel request neither terminates the installer nor skips a run that is awaited */
         bool stopped;         /* its unit or command was stopped, even if that has left the job running */
-        const char *repeated_by;  /* the job that repeats this interrupted one */
-        const char *not_repeated; /* why no job does, or why this repetition was canceled; it follows "because" */
-        const char *taken_over_from;
-        bool revert;
+        const char *repeated_by;     /* the job that repeats this interrupted one */
+        const char *not_repeated;    /* why no job does, or why this repetition was canceled; it follows "because" */
+        const char *taken_over_from; /* the address of the job's own host, if this is another one */
+        bool revert;                 /* the job has succeeded, and is being rolled back */
         const char *why_revert;
-        const char *stuck_text;
+        const char *stuck_text; /* the text of the stuck job, before it was asked to recover */
         bool recover;
-        const char *without;
+        const char *without; /* the host that the recovery leaves out, or NULL */
         const Requester *taken_over_by;
         const RecordedEnd *own_end;   /* how the job itself ended, once a rollback was requested */
         const JobRollback *rollbacks; /* oldest first */

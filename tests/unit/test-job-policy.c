@@ -17,7 +17,7 @@ static Job *make(JobQueue *q, const char *kind, JobState state) {
         if (q->n == 0)
                 strcpy(j->id, ID);
         j->state = state;
-        j->queued_usec = q->n;
+        j->record.order.queued_usec = q->n;
         assert_int_equal(job_queue_add(q, j), 0);
         return j;
 }
@@ -91,11 +91,11 @@ static void test_next_verb(void **state) {
         } cases[] = {
 #define OPEN(verb) [TXN_RUNNING] = (verb), [TXN_UNDOING] = (verb), [TXN_FORWARD] = (verb)
                 { {}, { [TXN_EMPTY] = "run", OPEN("recover") } },
-                { { .cancel = true }, { OPEN("recover") } },
+                { { .record.cancel = true }, { OPEN("recover") } },
                 { { .attempts = 1 }, { OPEN("recover") } },
                 { { .attempts = JOB_ATTEMPTS_MAX }, {} },
-                { { .recover = true }, { [TXN_EMPTY] = "run", OPEN("recover"), [TXN_STUCK] = "retry" } },
-                { { .revert = true, .attempts = 1 }, { OPEN("recover") } },
+                { { .record.recover = true }, { [TXN_EMPTY] = "run", OPEN("recover"), [TXN_STUCK] = "retry" } },
+                { { .record.revert = true, .attempts = 1 }, { OPEN("recover") } },
 #undef OPEN
         };
 
@@ -103,10 +103,10 @@ static void test_next_verb(void **state) {
                 for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
                         assert_string_equal(job_next_verb(&cases[i].job, log) ?: "", cases[i].verbs[log] ?: "");
 
-        assert_string_equal(job_next_verb(&(Job){ .revert = true }, TXN_SUCCEEDED), "revert");
-        assert_string_equal(job_next_verb(&(Job){ .revert = true }, TXN_UNDOING), "revert");
-        assert_string_equal(job_next_verb(&(Job){ .revert = true, .recover = true }, TXN_STUCK), "retry");
-        assert_null(job_next_verb(&(Job){ .revert = true }, TXN_ROLLED_BACK));
+        assert_string_equal(job_next_verb(&(Job){ .record.revert = true }, TXN_SUCCEEDED), "revert");
+        assert_string_equal(job_next_verb(&(Job){ .record.revert = true }, TXN_UNDOING), "revert");
+        assert_string_equal(job_next_verb(&(Job){ .record.revert = true, .record.recover = true }, TXN_STUCK), "retry");
+        assert_null(job_next_verb(&(Job){ .record.revert = true }, TXN_ROLLED_BACK));
 }
 
 static void test_cancel(void **state) {
@@ -120,7 +120,7 @@ static void test_cancel(void **state) {
                 assert_int_equal(job_cancel_stops_unit(&grow, log, "run"), early || log == TXN_FORWARD);
                 assert_false(job_cancel_stops_unit(&add, log, "recover"));
                 assert_false(job_cancel_stops_unit(&add, log, "retry"));
-                assert_false(job_cancel_stops_unit(&(Job){ .kind = add.kind, .revert = true }, log, NULL));
+                assert_false(job_cancel_stops_unit(&(Job){ .kind = add.kind, .record.revert = true }, log, NULL));
         }
 }
 
@@ -166,8 +166,8 @@ static void test_ending(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_free_ Error *text = NULL;
 
-                j->cancel = cases[i].cancel;
-                j->revert = cases[i].revert;
+                j->record.cancel = cases[i].cancel;
+                j->record.revert = cases[i].revert;
                 assert_int_equal(job_ending(j, &cases[i].result, &text), cases[i].state);
                 assert_has(text_of(text), cases[i].words);
         }
@@ -187,7 +187,7 @@ static void test_result_of_removal(void **state) {
                 _cleanup_free_ Error *text = NULL;
                 Job *j = make(&q, cases[i].kind, JOB_RUNNING);
 
-                j->options.old = cases[i].old;
+                j->record.order.options.old = cases[i].old;
                 assert_int_equal(job_ending(j, &(JobResult){ TXN_SUCCEEDED }, &text), JOB_SUCCEEDED);
                 assert_string_equal(text_of(text), cases[i].text);
         }
@@ -198,7 +198,7 @@ static void test_displaced(void **state) {
         Job *stuck = make(&q, "add", JOB_STUCK), *rescue = make(&q, "rescue", JOB_RUNNING);
 
         assert_null(job_displaced_by(&q, rescue, TXN_SUCCEEDED));
-        job_options_set(&rescue->options, "job", json_string(ID));
+        job_options_set(&rescue->record.order.options, "job", json_string(ID));
         for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
                 assert_ptr_equal(job_displaced_by(&q, rescue, log),
                                  log == TXN_SUCCEEDED || log == TXN_FAILED ? stuck : NULL);
@@ -233,14 +233,14 @@ static void test_history_exchange(void **state) {
         j->kind = job_kind_from_string("grow");
         assert_false(job_queue_may_exchange_history(&q));
 
-        j->recover = true;
+        j->record.recover = true;
         assert_true(job_queue_may_exchange_history(&q));
 
-        j->recover = false;
-        j->revert = true;
+        j->record.recover = false;
+        j->record.revert = true;
         assert_true(job_queue_may_exchange_history(&q));
 
-        j->revert = false;
+        j->record.revert = false;
         j->kind = job_kind_from_string("rescue");
         assert_true(job_queue_may_exchange_history(&q));
 }
@@ -261,7 +261,7 @@ static void test_rollback(void **state) {
         assert_int_equal(job_check_rollback_log(j, TXN_ROLLED_BACK, true, NULL), -EINVAL);
         assert_int_equal(job_check_rollback_log(make(&q, "add", JOB_RESCUED), TXN_STUCK, true, NULL), -EINVAL);
 
-        j->taken_over_from = strdup("10.0.0.9");
+        j->record.taken_over_from = "10.0.0.9";
         assert_int_equal(job_check_rollback(j, NULL), -EINVAL);
 }
 
@@ -298,7 +298,7 @@ static void test_stop_and_cancel_with_installer(void **state) {
                 assert_int_equal(job_cancel_spares_installer(&j, cases[i].facts), cases[i].first_cancel_spares);
 
                 /* A recorded stop does not count as the first cancel. */
-                j.cancel = j.spare_installer = true;
+                j.record.cancel = j.record.spare_installer = true;
                 assert_int_equal(job_stop_effect(&j, cases[i].facts), cases[i].repeated_stop);
                 assert_int_equal(job_cancel_spares_installer(&j, cases[i].facts), cases[i].first_cancel_spares);
 
@@ -307,7 +307,7 @@ static void test_stop_and_cancel_with_installer(void **state) {
                 assert_false(job_cancel_spares_installer(&j, cases[i].facts));
 
                 /* Nothing weakens an outright cancel, even after a restart of the daemon. */
-                j.spare_installer = j.cancel_was_called = false;
+                j.record.spare_installer = j.cancel_was_called = false;
                 assert_int_equal(job_stop_effect(&j, cases[i].facts), STOP_WAITS);
                 assert_false(job_cancel_spares_installer(&j, cases[i].facts));
         }
@@ -323,13 +323,13 @@ static void test_stop(void **state) {
         assert_int_equal(job_stop_effect(grow, &unknown), STOP_CANCELS);
 
         grow->state = JOB_RUNNING;
-        assert_null(job_find_canceling(&q, grow->nodes));
+        assert_null(job_find_canceling(&q, grow->record.order.nodes));
 
-        grow->cancel = true;
-        assert_ptr_equal(job_find_canceling(&q, grow->nodes), grow);
+        grow->record.cancel = true;
+        assert_ptr_equal(job_find_canceling(&q, grow->record.order.nodes), grow);
         assert_null(job_find_canceling(&q, (char *[]){ (char *) "10.0.0.3", NULL }));
         grow->state = JOB_ROLLED_BACK;
-        assert_null(job_find_canceling(&q, grow->nodes));
+        assert_null(job_find_canceling(&q, grow->record.order.nodes));
 }
 
 int main(void) {

@@ -18,8 +18,8 @@ static Job *add(JobQueue *q, char *const *nodes, JobState state, uint64_t queued
 
         assert_int_equal(job_new(job_kind_from_string("add"), nodes, &options, 0, &j), 0);
         j->state = state;
-        j->queued_usec = queued * USEC_PER_SEC;
-        j->ended_usec = ended * USEC_PER_SEC;
+        j->record.order.queued_usec = queued * USEC_PER_SEC;
+        j->record.ended_usec = ended * USEC_PER_SEC;
         job_set_text(j, "x");
         assert_int_equal(job_queue_add(q, j), 0);
         return j;

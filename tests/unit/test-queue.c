@@ -23,7 +23,7 @@ static Job *make(JobQueue *q, JobState state, uint64_t queued) {
 
         assert_int_equal(job_new(job_kind_from_string("add"), one_node, &options, 0, &j), 0);
         j->state = state;
-        j->queued_usec = queued;
+        j->record.order.queued_usec = queued;
         job_set_text(j, "x");
         if (q)
                 assert_int_equal(job_queue_add(q, j), 0);
@@ -120,11 +120,11 @@ static void test_time_to_wait(void **state) {
         a->state = JOB_REFUSED;
         assert_null(job_queue_expired(&q, 110, &next));
         assert_int_equal(next, 120);
-        b->options.wait_timeout = 0;
+        b->record.order.options.wait_timeout = 0;
         assert_null(job_queue_expired(&q, UINT64_MAX, &next));
         assert_true(next == UINT64_MAX);
-        b->queued_usec = UINT64_MAX - 1;
-        b->options.wait_timeout = INT64_MAX;
+        b->record.order.queued_usec = UINT64_MAX - 1;
+        b->record.order.options.wait_timeout = INT64_MAX;
         assert_null(job_queue_expired(&q, UINT64_MAX, NULL));
         assert_int_equal(running->state, JOB_RUNNING);
 }
@@ -134,7 +134,7 @@ static void test_rollback_waits(void **state) {
         _cleanup_(job_queue_done) JobQueue q = {};
         Job *finished = make(&q, JOB_RUNNING, 1), *running = make(&q, JOB_RUNNING, 2);
 
-        finished->revert = true;
+        finished->record.revert = true;
         assert_ptr_equal(job_queue_running(&q), running);
         running->state = JOB_SUCCEEDED;
         assert_ptr_equal(job_queue_running(&q), finished);
@@ -151,22 +151,22 @@ static void test_pruning(void **state) {
         Job *old_stuck = make(&q, JOB_STUCK, 1), *old = make(&q, JOB_SUCCEEDED, 2), *mid = make(&q, JOB_REFUSED, 3),
             *young = make(&q, JOB_SUCCEEDED, 4);
 
-        old_stuck->ended_usec = 1;
-        old->ended_usec = now - 93 * day;
-        mid->ended_usec = now - 2 * day;
-        young->ended_usec = now - day;
+        old_stuck->record.ended_usec = 1;
+        old->record.ended_usec = now - 93 * day;
+        mid->record.ended_usec = now - 2 * day;
+        young->record.ended_usec = now - day;
         (void) make(&q, JOB_QUEUED, 5);
 
         assert_ptr_equal(prunable(&q, 20, 90, now), old);
         job_queue_remove(&q, old);
         assert_null(prunable(&q, 20, 90, now));
         assert_null(prunable(&q, 1, 90, now)); /* a refused one and one that succeeded: each the newest */
-        make(&q, JOB_REFUSED, 6)->ended_usec = now;
+        make(&q, JOB_REFUSED, 6)->record.ended_usec = now;
         assert_ptr_equal(prunable(&q, 1, 90, now), mid);
         job_queue_remove(&q, mid);
         assert_null(prunable(&q, 1, 90, now));
         assert_null(prunable(&q, 1, 90, 0)); /* a clock that went back removes nothing */
-        make(&q, JOB_SUCCEEDED, 7)->ended_usec = now + 36500 * day;
+        make(&q, JOB_SUCCEEDED, 7)->record.ended_usec = now + 36500 * day;
         assert_null(
                 prunable(&q, 20, 90, now + 36500 * day)); /* nor does one that is far ahead, with a job that ran then */
 }
@@ -195,11 +195,11 @@ static void test_pruning_of_backups(void **state) {
             *failed = make(&q, JOB_REFUSED, 3);
 
         oldest->kind = failed->kind = job_kind_from_string("backup");
-        added->ended_usec = failed->ended_usec = now;
+        added->record.ended_usec = failed->record.ended_usec = now;
         for (unsigned i = 1; i < KEEP_BACKUPS; i++)
                 make(&q, JOB_SUCCEEDED, 3 + i)->kind = job_kind_from_string("backup");
         assert_null(prunable(&q, 1, 90, now));
-        make(&q, JOB_REFUSED, 10)->ended_usec = now;
+        make(&q, JOB_REFUSED, 10)->record.ended_usec = now;
         assert_ptr_equal(prunable(&q, 1, 90, now), failed);
         job_queue_remove(&q, failed);
         make(&q, JOB_SUCCEEDED, 11)->kind = job_kind_from_string("backup");
@@ -254,21 +254,21 @@ static void test_on_disk(void **state) {
         assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, &options, 1000, &a), 0);
         job_set_text(a, "a \"text\" – of it");
         a->state = JOB_RUNNING;
-        a->cancel = true;
-        a->ended_usec = 5;
+        a->record.cancel = true;
+        a->record.ended_usec = 5;
         assert_int_equal(job_save(a, dir, &error), 0);
         assert_int_equal(job_load(dir, a->id, &b, &error), 0);
         assert_string_equal(b->id, a->id);
-        assert_int_equal(strv_length(b->nodes), 2);
-        assert_string_equal(b->nodes[1], "2001:db8::3");
-        assert_true(json_equal(a->options.json, b->options.json));
-        assert_int_equal(b->uid, 1000);
-        assert_int_equal(b->queued_usec, a->queued_usec);
-        assert_int_equal(b->ended_usec, 5);
-        assert_int_equal(b->options.wait_timeout, 7);
+        assert_int_equal(strv_length(b->record.order.nodes), 2);
+        assert_string_equal(b->record.order.nodes[1], "2001:db8::3");
+        assert_true(json_equal(a->record.order.options.json, b->record.order.options.json));
+        assert_int_equal(b->record.order.uid, 1000);
+        assert_int_equal(b->record.order.queued_usec, a->record.order.queued_usec);
+        assert_int_equal(b->record.ended_usec, 5);
+        assert_int_equal(b->record.order.options.wait_timeout, 7);
         assert_int_equal(b->state, JOB_RUNNING);
-        assert_true(b->cancel);
-        assert_string_equal(b->text, a->text);
+        assert_true(b->record.cancel);
+        assert_string_equal(b->record.text, a->record.text);
 }
 
 /* Whatever a job is told, its record can be read again. */
@@ -283,7 +283,7 @@ static void test_long_text(void **state) {
         job_set_text(a, text);
         assert_int_equal(job_save(a, dir, &error), 0);
         assert_int_equal(job_load(dir, a->id, &b, &error), 0);
-        assert_int_equal(strlen(b->text), JOB_TEXT_MAX);
+        assert_int_equal(strlen(b->record.text), JOB_TEXT_MAX);
 }
 
 static void test_damaged_on_disk(void **state) {
@@ -459,6 +459,33 @@ static void test_advice(void **state) {
         assert_string_equal(text_of(recovered), "because");
 }
 
+/* The record keeps copies, so the caller's strings and the job's text may change. */
+static void test_rollbacks_are_recorded(void **state) {
+        _cleanup_(job_freep) Job *j = NULL, *again = NULL;
+        _cleanup_json_ json_t *json = NULL;
+        char user[16];
+
+        assert_int_equal(job_new(job_kind_from_string("add"), one_node, &(JobOptions){}, 0, &j), 0);
+        j->state = JOB_SUCCEEDED;
+        job_set_text(j, "added");
+        for (unsigned i = 0; i <= JOB_ROLLBACKS_MAX; i++) {
+                (void) snprintf(user, sizeof(user), "user%u", i);
+                job_add_rollback(j, &(Requester){ .user = user }, /* force= */ false);
+                job_set_text(j, "rolling back");
+                job_close_rollback(j, JOB_REFUSED, user);
+                job_close_rollback(j, JOB_FAILED, "no rollback is open");
+        }
+
+        json = job_to_json(j);
+        assert_int_equal(job_from_json(json, &again, NULL), 0);
+        assert_string_equal(again->record.own_end->text, "added");
+        assert_int_equal(again->record.n_rollbacks, JOB_ROLLBACKS_MAX);
+        assert_string_equal(again->record.rollbacks[0].requested_by.user, "user1");
+        assert_string_equal(again->record.rollbacks[0].end.text, "user1");
+        assert_string_equal(job_record_last_words(&again->record), "user20");
+        assert_null(json_object_get(json, "units"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_states),
@@ -468,6 +495,7 @@ int main(void) {
                 cmocka_unit_test(test_limit_and_double),
                 cmocka_unit_test(test_time_to_wait),
                 cmocka_unit_test(test_rollback_waits),
+                cmocka_unit_test(test_rollbacks_are_recorded),
                 cmocka_unit_test(test_pruning),
                 cmocka_unit_test(test_pruning_of_refused),
                 cmocka_unit_test(test_pruning_of_backups),

@@ -83,24 +83,23 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
         result.crashed = has_crashed(s, j);
         state = job_ending(j, &result, &text);
 
-        if (result.skipped_lock && j->options.timer)
-                job_options_set(&j->options, "idle", json_true());
+        if (result.skipped_lock && j->record.order.options.timer)
+                job_options_set(&j->record.order.options, "idle", json_true());
 
         end_displaced(s, j, log);
         job_repeat_if_due(s, j, state);
-        if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
-                schedules_end(s->bus, j->nodes, j->options.old);
-        if (j->revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
-                j->revert = false;
+        if (state == JOB_SUCCEEDED && !j->record.revert && job_adds_members(j->kind))
+                schedules_end(s->bus, j->record.order.nodes, j->record.order.options.old);
+        if (j->record.revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
+                j->record.revert = false;
                 if (!result.went_back)
                         return job_end_refused_rollback(s, j, state, text ?: PLAIN("the rollback was refused"));
         }
 
         /* A list of jobs or a chat shows only the text, so the text has to start with the warning. */
         warning = job_describe_warning(&scratch);
-        free(j->text_prefix);
-        j->text_prefix = warning ? format("%s; ", warning) : NULL;
-        warned = text && j->text_prefix ? error_new("%s%s", j->text_prefix, text) : NULL;
+        j->record.text_prefix = warning ? pool_format(&j->pool, "%s; ", warning) : NULL;
+        warned = text && j->record.text_prefix ? error_new("%s%s", j->record.text_prefix, text) : NULL;
         const Error *ending = text ?: PLAIN(job_state_to_string(state));
         job_end(s, j, state, warned ?: ending);
 }
@@ -111,15 +110,17 @@ static void report_waiting(JobStore *s) {
 
         for (size_t i = 0; ahead && i < s->queue.n; i++) {
                 Job *j = s->queue.jobs[i];
-                _cleanup_free_ char *what = job_phrase(ahead->kind->noun, ahead->nodes), *until = NULL, *text = NULL;
+                _cleanup_free_ char *what = job_phrase(ahead->kind->noun, ahead->record.order.nodes), *until = NULL,
+                                    *text = NULL;
 
                 if (j->state != JOB_QUEUED)
                         continue;
-                if (j->options.wait_timeout > 0)
-                        until = time_of_day_to_string(j->queued_usec + (uint64_t) j->options.wait_timeout);
+                if (j->record.order.options.wait_timeout > 0)
+                        until = time_of_day_to_string(j->record.order.queued_usec +
+                                                      (uint64_t) j->record.order.options.wait_timeout);
                 text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what,
                               until ? ", until " : "", until ?: "", job_queue_position(&s->queue, j));
-                if (streq(j->text, text))
+                if (streq(j->record.text, text))
                         continue;
                 log_event(EVENT_JOB_WAITING, LOG_INFO, JOB_CONTEXT(j), "Job %s: %s", j->id, text);
                 store_set_job(s, j, JOB_QUEUED, text);
@@ -128,15 +129,15 @@ static void report_waiting(JobStore *s) {
 
 /* Caller frees. */
 static char *present_text(const Job *j) {
-        _cleanup_free_ char *what = job_phrase(j->kind->noun, j->nodes);
+        _cleanup_free_ char *what = job_phrase(j->kind->noun, j->record.order.nodes);
 
-        if (j->revert)
+        if (j->record.revert)
                 return format("rolling back the %s", what);
-        if (j->recover)
+        if (j->record.recover)
                 return format("recovering the %s", what);
-        if (j->cancel)
+        if (j->record.cancel)
                 return format("canceling the %s", what);
-        return job_phrase(j->kind->doing, j->nodes);
+        return job_phrase(j->kind->doing, j->record.order.nodes);
 }
 
 static bool end_behind_stuck(JobStore *s, Job *j) {
@@ -166,7 +167,7 @@ static void advance(Dispatcher *d, Job *j) {
 
         if (!begun && end_behind_stuck(s, j))
                 return;
-        if (!begun && (j->options.timer || j->options.scheduled_for))
+        if (!begun && (j->record.order.options.timer || j->record.order.options.scheduled_for))
                 log_event(EVENT_JOB_NOTE, LOG_INFO, JOB_CONTEXT(j), "To cancel this scheduled run: dhetcd cancel %s",
                           j->id);
 
@@ -204,7 +205,8 @@ static void end_expired(Dispatcher *d) {
         while ((j = job_queue_expired(&d->store->queue, now_real(), &next))) {
                 _cleanup_free_ char *text =
                         format("timed out after %llu s in the queue; nothing was changed. It was %s",
-                               (unsigned long long) ((uint64_t) j->options.wait_timeout / USEC_PER_SEC), j->text);
+                               (unsigned long long) ((uint64_t) j->record.order.options.wait_timeout / USEC_PER_SEC),
+                               j->record.text);
 
                 job_end(d->store, j, JOB_REFUSED, PLAIN(text));
         }
@@ -240,9 +242,9 @@ static void request_cancellation(Dispatcher *d, Job *j, bool spare_installer) {
         if (j->state == JOB_QUEUED)
                 return job_end(s, j, JOB_CANCELED, PLAIN("it was still queued, and nothing was changed"));
 
-        j->cancel = true;
-        j->spare_installer = spare_installer;
-        text = format("canceling: %s", j->text);
+        j->record.cancel = true;
+        j->record.spare_installer = spare_installer;
+        text = format("canceling: %s", j->record.text);
         store_set_job(s, j, JOB_RUNNING, text);
         if (s->queue.active == j)
                 job_run_cancel(d->run);
@@ -287,8 +289,8 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
         const StopFacts facts = read_stop_facts(d->store, j);
         StopEffect effect = job_stop_effect(j, &facts);
 
-        if (!j->stopped) {
-                j->stopped = true;
+        if (!j->record.stopped) {
+                j->record.stopped = true;
                 store_save_job(d->store, j);
         }
 
@@ -309,12 +311,13 @@ void dispatcher_yield(Dispatcher *d) {
         for (size_t i = 0; i < q->n; i++) {
                 Job *j = q->jobs[i];
 
-                if (!j->options.repeats || !job_state_is_open(j->state) || j->revert || j->recover || j->cancel)
+                if (!j->record.order.options.repeats || !job_state_is_open(j->state) || j->record.revert ||
+                    j->record.recover || j->record.cancel)
                         continue;
                 if (read_stop_facts(d->store, j).installer_started)
                         continue;
 
-                j->not_repeated = xstrdup(OTHER_JOB_REQUESTED);
+                j->record.not_repeated = OTHER_JOB_REQUESTED;
                 request_cancellation(d, j, /* spare_installer= */ j->kind->runs_installer);
         }
 }

@@ -126,17 +126,15 @@ static bool is_gathering(const Job *j) {
         return j->gathering_since > 0 && j->state == JOB_QUEUED;
 }
 
-/* On disk first, where the worker reads them. *nodes are then those that the job had. */
-static int set_nodes(const Gather *g, Job *j, char ***nodes, Error **reterr) {
-        char **old = j->nodes;
+/* On disk first, where the worker reads them. */
+static int set_nodes(const Gather *g, Job *j, char *const *nodes, Error **reterr) {
+        char *const *old = j->record.order.nodes;
         int r;
 
-        j->nodes = *nodes;
+        j->record.order.nodes = pool_take_strv(&j->pool, strv_copy(nodes));
         r = job_save(j, g->store->dir, reterr);
         if (r < 0)
-                j->nodes = old;
-        else
-                *nodes = old;
+                j->record.order.nodes = old;
         return r;
 }
 
@@ -181,8 +179,8 @@ static bool is_awaited(const Gather *g, const FrontUnit *unit) {
         for (size_t i = 0; i < g->store->queue.n; i++) {
                 const Job *j = g->store->queue.jobs[i];
 
-                if (job_state_is_open(j->state) &&
-                    (strv_contains(j->units, unit->name) || strv_contains(j->nodes, unit->node)))
+                if (job_state_is_open(j->state) && (strv_contains(j->record.order.units, unit->name) ||
+                                                    strv_contains(j->record.order.nodes, unit->node)))
                         return false;
         }
         return true;
@@ -228,7 +226,7 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
 }
 
 static void order_nodes(const Gather *g, Job *j, const FrontUnits *units) {
-        _cleanup_strv_ char **nodes = strv_copy(j->nodes);
+        _cleanup_strv_ char **nodes = strv_copy(j->record.order.nodes);
         _cleanup_free_ Error *error = NULL;
         size_t n = strv_length(nodes);
         uint32_t ids[JOB_NODES_MAX];
@@ -244,7 +242,7 @@ static void order_nodes(const Gather *g, Job *j, const FrontUnits *units) {
         }
 
         sort(nodes, ids, n);
-        if (set_nodes(g, j, &nodes, &error) < 0)
+        if (set_nodes(g, j, nodes, &error) < 0)
                 log_event(EVENT_JOB_NOTE, LOG_WARNING, JOB_CONTEXT(j),
                           "The nodes of job %s are added in the order in which they were requested: %s", j->id,
                           error_text(error, -EIO));
@@ -288,7 +286,7 @@ static int try_to_finish(Gather *g, Job *j, Error **reterr) {
         if (now_boot() < j->gathering_since + GATHER_MIN_USEC)
                 return 0;
 
-        r = front_units_list(g->store->bus, j->options.timer, &units, &why);
+        r = front_units_list(g->store->bus, j->record.order.options.timer, &units, &why);
         if (r < 0 && may_wait)
                 return 0;
         if (r < 0)
@@ -308,7 +306,7 @@ static int try_to_finish(Gather *g, Job *j, Error **reterr) {
 
 /* The option keeps the summary from suggesting a retry with only the nodes that have joined. */
 static void refuse_incomplete(const Gather *g, Job *j, const Error *why) {
-        job_options_set(&j->options, "incomplete", json_true());
+        job_options_set(&j->record.order.options, "incomplete", json_true());
         job_end(g->store, j, JOB_REFUSED, why);
 }
 
@@ -354,7 +352,7 @@ static void poll_later(Gather *g, Job *j) {
 /* ---- the beginning ---- */
 
 void gather_begin(Gather *g, Job *j, const Caller *caller) {
-        remember_unit(g, caller->requester.unit, j, j->nodes[0]);
+        remember_unit(g, caller->requester.unit, j, j->record.order.nodes[0]);
         j->gathering_since = now_boot();
         poll_later(g, j);
 }
@@ -363,7 +361,8 @@ static Job *find_job_to_join(const Gather *g, const JobRequest *q, const Caller 
         for (size_t i = 0; i < g->store->queue.n; i++) {
                 Job *j = g->store->queue.jobs[i];
 
-                if (is_gathering(j) && j->uid == caller->uid && json_equal(j->options.json, q->options.json))
+                if (is_gathering(j) && j->record.order.uid == caller->uid &&
+                    json_equal(j->record.order.options.json, q->options.json))
                         return j;
         }
         return NULL;
@@ -377,17 +376,16 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
         if (!q->gather || !j)
                 return 0;
 
-        nodes = strv_copy(j->nodes);
+        nodes = strv_copy(j->record.order.nodes);
         STRV_FOREACH (node, q->nodes)
                 strv_append_once(&nodes, *node);
         if (strv_length(nodes) > JOB_NODES_MAX)
                 return fail(reterr, -EINVAL, "A job can have at most %u nodes", JOB_NODES_MAX);
 
         job_list_units(j->kind, q->nodes, &caller->requester, &units);
-        STRV_FOREACH (unit, units)
-                strv_append_once(&j->units, *unit);
+        job_add_units(j, units);
 
-        r = set_nodes(g, j, &nodes, reterr);
+        r = set_nodes(g, j, nodes, reterr);
         if (r < 0)
                 return r;
 

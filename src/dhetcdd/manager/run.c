@@ -139,7 +139,7 @@ static void check_job_unit(JobRun *t) {
         if (!t->alive) { /* of an earlier daemon, whose reference went with its connection */
                 call_on_job_unit(t, "RefUnit");
                 t->alive = true;
-                if (t->job->cancel)
+                if (t->job->record.cancel)
                         job_run_cancel(t);
         }
         if (*state.status_text)
@@ -188,7 +188,7 @@ static void decide_from_log(JobRun *t) {
 
         verb = job_next_verb(j, state);
         if (streq(verb, "retry"))
-                j->recover = false;
+                j->record.recover = false;
         if (verb)
                 return begin_attempt(t, verb);
 
@@ -219,7 +219,7 @@ static void start_job_unit(JobRun *t) {
                 return decide_from_log(t);
         }
         t->alive = true;
-        if (t->job->cancel) /* it may have come between two tries to start it */
+        if (t->job->record.cancel) /* it may have come between two tries to start it */
                 job_run_cancel(t);
         arm_run_timer(t, 0);
 }
@@ -262,7 +262,7 @@ void job_run_cancel(JobRun *t) {
 
         /* Stopping the worker's unit would also stop the installer's unit, which is bound to it. With only a signal,
          * the worker can still start the last run, and an installer that has just started is not terminated. */
-        if (t->job->spare_installer) {
+        if (t->job->record.spare_installer) {
                 (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                                 "KillUnit", NULL, NULL, "ssi", t->unit, "main", SIGINT);
                 return;

@@ -27,7 +27,8 @@ const JobKind *scheduled_kind(const Schedule *schedule) {
 
 /* The job belongs to whoever scheduled it. */
 static Requester requester_of(const Schedule *schedule, const Job *j, const char *unit) {
-        return (Requester){ .user = schedule->requested_by ? schedule->requested_by->user : j->user, .unit = unit };
+        return (Requester){ .user = schedule->requested_by ? schedule->requested_by->user : j->record.order.user,
+                            .unit = unit };
 }
 
 /* Without a date, the window begins now. */
@@ -70,7 +71,7 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, bo
                 return r;
 
         if (after_boot)
-                job_options_set(&j->options, OPTION_AFTER_BOOT, json_true());
+                job_options_set(&j->record.order.options, OPTION_AFTER_BOOT, json_true());
 
         by = requester_of(schedule, j, unit);
         r = job_enqueue(s, j, &by, reterr);
@@ -138,7 +139,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (r < 0)
                 return r;
 
-        job_options_set(&j->options, "missed", json_true());
+        job_options_set(&j->record.order.options, "missed", json_true());
 
         text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(j));
 
@@ -158,14 +159,15 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
 
 /* A release before 1.3.0 stored no date with a job, and made no note of it. */
 static bool is_job_of_date(const Job *j, const ScheduleEntry *entry, const DueDate *due, uint64_t now) {
-        const char *date = j->options.scheduled_for;
+        const char *date = j->record.order.options.scheduled_for;
         char buffer[CALENDAR_FIXED_SIZE];
 
-        if (!job_adds_members(j->kind) || !streq(j->nodes[0], entry->schedule.nodes[0]))
+        if (!job_adds_members(j->kind) || !streq(j->record.order.nodes[0], entry->schedule.nodes[0]))
                 return false;
         if (date)
                 return streq(date, calendar_fix(due->open ?: due->first, buffer));
-        return entry->schedule.made_usec == 0 && j->queued_usec + USEC_PER_SEC >= due->first && j->queued_usec <= now;
+        return entry->schedule.made_usec == 0 && j->record.order.queued_usec + USEC_PER_SEC >= due->first &&
+               j->record.order.queued_usec <= now;
 }
 
 static Job *find_job_of_date(const JobStore *s, const ScheduleEntry *entry, const DueDate *due, uint64_t now) {
@@ -184,7 +186,7 @@ static bool was_missed(const JobStore *s, const Job *j) {
 
 static void note_job(const ScheduleEntry *entry, const DueDate *due, const Job *j, bool missed) {
         uint64_t date = due->open ?: due->first;
-        bool dated = j->options.scheduled_for;
+        bool dated = j->record.order.options.scheduled_for;
         _cleanup_free_ Error *why = NULL;
         ScheduleTurn turn = {
                 .on = entry->schedule.on,
@@ -194,7 +196,7 @@ static void note_job(const ScheduleEntry *entry, const DueDate *due, const Job *
         };
         int r;
 
-        turn.usec = j->queued_usec > turn.date_usec ? j->queued_usec : turn.date_usec;
+        turn.usec = j->record.order.queued_usec > turn.date_usec ? j->record.order.queued_usec : turn.date_usec;
         r = add_timer_note(ADD_TIMERS_DIR, entry->schedule.nodes[0], &turn, &why);
         if (r < 0)
                 log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
@@ -215,7 +217,7 @@ static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate
                 return r;
 
         note_job(entry, due, j, /* missed= */ true);
-        return fail(reterr, -EBUSY, JOB_END_PREFIX("%s", "refused") "%s", j->id, CAUSE(j->problem, -EBUSY));
+        return fail(reterr, -EBUSY, JOB_END_PREFIX("%s", "refused") "%s", j->id, CAUSE(j->record.problem, -EBUSY));
 }
 
 /* After a power cut, etcd and the other hosts need time. */

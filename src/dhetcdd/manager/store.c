@@ -15,7 +15,7 @@
 
 void store_emit_job_changed(JobStore *s, const Job *j) {
         (void) sd_bus_emit_signal(s->bus, DHETCD_PATH, DHETCD_MANAGER, "JobChanged", "sss", j->id,
-                                  job_state_to_string(j->state), j->text);
+                                  job_state_to_string(j->state), j->record.text);
 }
 
 static void emit_running_job(JobStore *s) {
@@ -32,7 +32,8 @@ static void update_metrics(const JobStore *s, const Job *changed) {
 
         text = metrics_format(&s->queue, s->dir, BACKUP_STORE(config));
         textfile_publish(s->bus, config->textfile_directory, METRICS_FILE, text);
-        if (streq(changed->text, NIGHT_OF_FORMER_MEMBER)) /* This also withdraws the result of an earlier night. */
+        /* This also withdraws the result of an earlier night. */
+        if (streq(changed->record.text, NIGHT_OF_FORMER_MEMBER))
                 textfile_publish(s->bus, config->textfile_directory, BACKUP_METRICS_FILE, "");
         else if (changed->kind->is_backup && !job_state_is_open(changed->state))
                 textfile_publish_backup_result(s->bus, config->textfile_directory, changed->state == JOB_SUCCEEDED);
@@ -68,7 +69,7 @@ static int on_again(sd_event_source *source, uint64_t usec, void *userdata) {
 void store_set_job(JobStore *s, Job *j, JobState state, const char *text) {
         bool moved = (j->state == JOB_RUNNING) != (state == JOB_RUNNING);
 
-        if (j->state == state && streq(j->text, text))
+        if (j->state == state && streq(j->record.text, text))
                 return;
         j->state = state;
         job_set_text(j, text);
@@ -79,7 +80,7 @@ void store_set_job(JobStore *s, Job *j, JobState state, const char *text) {
 }
 
 void store_show_job(JobStore *s, Job *j, const char *text) {
-        if (streq(j->text, text))
+        if (streq(j->record.text, text))
                 return;
         job_set_text(j, text);
         store_emit_job_changed(s, j);

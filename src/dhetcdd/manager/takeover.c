@@ -97,7 +97,7 @@ static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, Error **rete
         _cleanup_free_ char *dir = job_dir(j, s->dir);
         int r;
 
-        r = write_worker_files(dir, plan, j->taken_over_from);
+        r = write_worker_files(dir, plan, j->record.taken_over_from);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be written: %s", dir, strerror(-r));
 
@@ -142,8 +142,8 @@ static int begin_takeover(JobStore *s, const char *id, const Requester *by, Erro
         }
 
         log_event(EVENT_JOB_TAKEN_OVER, LOG_NOTICE,
-                  &(EventContext){ .job = id, .host = j->taken_over_from, .job_units = j->units },
-                  "Job %s of host %s is taken over by this host", id, j->taken_over_from);
+                  &(EventContext){ .job = id, .host = j->record.taken_over_from, .job_units = j->record.order.units },
+                  "Job %s of host %s is taken over by this host", id, j->record.taken_over_from);
         store_emit_job_changed(s, TAKE_PTR(j));
         store_wake(s);
         return 0;
@@ -151,7 +151,7 @@ static int begin_takeover(JobStore *s, const char *id, const Requester *by, Erro
 
 /* 1: to be begun. 0: it was begun already. */
 static int resume_known_job(JobStore *s, Job *j, Error **reterr) {
-        if (!j->taken_over_from)
+        if (!j->record.taken_over_from)
                 return fail(reterr, -EINVAL, "Job %s was started on this host", j->id,
                             advise("Run", "dhetcd recover %s", j->id));
         if (j->state == JOB_REFUSED)

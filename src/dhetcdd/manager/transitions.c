@@ -35,9 +35,9 @@ static void log_account(const Job *j, JobState state, JobView *view) {
         _cleanup_free_ char *text = NULL;
 
         view->record.state = job_state_to_string(state);
-        view->record.problem = j->problem;
-        view->record.text = j->problem->text;
-        view->record.text_prefix = j->text_prefix;
+        view->record.problem = j->record.problem;
+        view->record.text = j->record.problem->text;
+        view->record.text_prefix = j->record.text_prefix;
         job_view_add_account(view, /* with_restricted= */ true);
         if (view->n_account == 0 && !view->causes && !job_has_next_steps(view))
                 return;
@@ -52,29 +52,31 @@ static void log_account(const Job *j, JobState state, JobView *view) {
 static bool was_idle_night(const JobQueue *q, const Job *j, JobState state, const JobView *view) {
         const Job *previous = NULL;
 
-        if (state != JOB_SUCCEEDED || !streq(j->options.reason, BACKUP_NIGHTLY) || view->notes.backup)
+        if (state != JOB_SUCCEEDED || !streq(j->record.order.options.reason, BACKUP_NIGHTLY) || view->notes.backup)
                 return false;
-        if (!streq(j->problem->text, NIGHT_OF_FORMER_MEMBER))
+        if (!streq(j->record.problem->text, NIGHT_OF_FORMER_MEMBER))
                 return true;
 
         for (size_t i = 0; i < q->n && q->jobs[i] != j; i++)
-                if (q->jobs[i]->state == JOB_SUCCEEDED && streq(q->jobs[i]->options.reason, BACKUP_NIGHTLY))
+                if (q->jobs[i]->state == JOB_SUCCEEDED &&
+                    streq(q->jobs[i]->record.order.options.reason, BACKUP_NIGHTLY))
                         previous = q->jobs[i];
-        return previous && streq(previous->text, NIGHT_OF_FORMER_MEMBER);
+        return previous && streq(previous->record.text, NIGHT_OF_FORMER_MEMBER);
 }
 
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         const char *text = result->text;
         /* A retry that fails in the same way is logged at info level. No failed retry notifies anybody. */
-        bool again = state == JOB_STUCK && streq(text, j->stuck_text), known = state == JOB_STUCK && j->stuck_text;
+        bool again = state == JOB_STUCK && streq(text, j->record.stuck_text),
+             known = state == JOB_STUCK && j->record.stuck_text;
         _cleanup_(job_view_done) JobView view = {};
         _cleanup_free_ char *end = NULL;
 
         if (state == JOB_STUCK) /* a host that was not booted since dhetcd was installed has not started it yet */
                 start_recovery_timer(s->bus);
         else
-                (void) job_close_rollback(j, state, text);
-        j->ended_usec = now_real();
+                job_close_rollback(j, state, text);
+        j->record.ended_usec = now_real();
         job_set_problem(j, result);
         if (!again) {
                 job_view_build(j, s->dir, &view);
@@ -98,38 +100,36 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
 void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *result) {
         const char *text = result->text;
 
-        if (!j->audit.own_end) /* dhetcd 1.1.0 began the rollback, and has overwritten the job's end. */
+        if (!j->record.own_end) /* dhetcd 1.1.0 began the rollback, and has overwritten the job's end. */
                 return job_end(s, j, state, result);
 
-        (void) job_close_rollback(j, JOB_REFUSED, text);
-        free(TAKE_PTR(j->why_revert));
-        free(TAKE_PTR(j->stuck_text));
-        j->ended_usec = j->audit.own_end->ended_usec;
+        job_close_rollback(j, JOB_REFUSED, text);
+        j->record.why_revert = NULL;
+        j->record.stuck_text = NULL;
+        j->record.ended_usec = j->record.own_end->ended_usec;
         job_set_problem(j, result);
 
         log_event(endings[state].kind, endings[state].priority, JOB_CONTEXT(j), "Job %s is unchanged, because %s",
                   j->id, text);
-        store_set_job(s, j, state, j->audit.own_end->text ?: "");
+        store_set_job(s, j, state, j->record.own_end->text ?: "");
         store_wake(s);
 }
 
 void job_log_request(const Job *j, char *const *nodes, char *const *units, Requester by) {
         _cleanup_free_ char *what = job_phrase(j->kind->doing, nodes), *who = NULL;
 
-        by.reason = j->options.request_reason;
+        by.reason = j->record.order.options.request_reason;
         who = requester_with_reason(&by);
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE,
                   &(EventContext){ .job = j->id, .job_units = units, .requester = by.user, .reason = by.reason },
-                  "Job %s: %s, requested by %s%s%s", j->id, what, who, j->options.repeats ? "; it repeats job " : "",
-                  j->options.repeats ?: "");
+                  "Job %s: %s, requested by %s%s%s", j->id, what, who,
+                  j->record.order.options.repeats ? "; it repeats job " : "", j->record.order.options.repeats ?: "");
 }
 
 static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
         int r, k;
 
-        r = job_set_requester(j, by);
-        if (r < 0)
-                return r;
+        job_set_requester(j, by);
         job_set_text(j, text);
         r = job_save(j, s->dir, reterr);
         if (r < 0) { /* the caller learns that there is no such job: none may turn up later */
@@ -145,7 +145,7 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
         if (r < 0)
                 return r;
 
-        job_log_request(j, j->nodes, j->units, *by);
+        job_log_request(j, j->record.order.nodes, j->record.order.units, *by);
         store_report_job(s, j);
         store_wake(s);
         return 0;
@@ -163,7 +163,7 @@ int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, 
         int r;
 
         j->state = JOB_REFUSED;
-        j->ended_usec = now_real();
+        j->record.ended_usec = now_real();
         r = add_new_job(s, j, by, why->text, reterr);
         if (r < 0)
                 return r;
@@ -173,8 +173,7 @@ int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, 
 }
 
 static Job *queue_repetition(JobStore *s, Job *j) {
-        const JobRecord record = job_to_record(j);
-        const Requester by = job_order_requester(&record.order);
+        const Requester by = job_order_requester(&j->record.order);
         _cleanup_(job_freep) Job *second = NULL;
         _cleanup_free_ Error *error = NULL;
         const char *why;
@@ -182,13 +181,13 @@ static Job *queue_repetition(JobStore *s, Job *j) {
 
         second = job_new_repetition(&s->queue, j, s->dir, &why);
         if (!second) {
-                j->not_repeated = copy_or_null(why);
+                j->record.not_repeated = pool_strdup(&j->pool, why);
                 return NULL;
         }
 
         r = job_enqueue(s, second, &by, &error);
         if (r < 0) {
-                j->not_repeated = xstrdup(error_first_cause(error, r));
+                j->record.not_repeated = pool_strdup(&j->pool, error_first_cause(error, r));
                 return NULL;
         }
         return TAKE_PTR(second);
@@ -197,50 +196,45 @@ static Job *queue_repetition(JobStore *s, Job *j) {
 void job_repeat_if_due(JobStore *s, Job *j, JobState state) {
         const Job *second;
 
-        if (j->revert || j->not_repeated || (state != JOB_REFUSED && state != JOB_ROLLED_BACK && state != JOB_FAILED))
+        if (j->record.revert || j->record.not_repeated ||
+            (state != JOB_REFUSED && state != JOB_ROLLED_BACK && state != JOB_FAILED))
                 return;
 
         second = job_find_repetition(&s->queue, j) ?: queue_repetition(s, j);
         if (!second)
                 return;
 
-        j->repeated_by = xstrdup(second->id);
+        j->record.repeated_by = pool_strdup(&j->pool, second->id);
         log_event(EVENT_JOB_REPEATED, LOG_WARNING, JOB_CONTEXT(j), "Job %s was interrupted, and is repeated as job %s",
                   j->id, second->id);
 }
 
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) {
-        free(j->without);
-        free(j->stuck_text);
-        j->without = copy_or_null(without);
-        j->stuck_text = xstrdup(j->text);
+        j->record.without = pool_strdup(&j->pool, without);
+        if (!streq(j->record.stuck_text, j->record.text)) /* The timer may retry for weeks. */
+                j->record.stuck_text = pool_strdup(&j->pool, j->record.text);
         j->retry = retry;
-        j->recover = true;
+        j->record.recover = true;
         j->attempts = 0;
-        j->ended_usec = 0;
+        j->record.ended_usec = 0;
         store_set_job(s, j, JOB_RUNNING, "recovering");
         store_wake(s);
 }
 
-int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
-        _cleanup_free_ char *who = requester_to_string(by);
-        _cleanup_free_ char *why = format("requested by %s", who ?: "?"), *explained = requester_with_reason(by);
-        int r;
+void job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
+        _cleanup_free_ char *who = requester_to_string(by), *explained = requester_with_reason(by);
+        const EventContext context = {
+                .job = j->id, .job_units = j->record.order.units, .requester = by->user, .reason = by->reason
+        };
 
-        r = job_add_rollback(j, by, force);
-        if (r < 0)
-                return r;
-
-        free(j->why_revert);
-        j->why_revert = TAKE_PTR(why);
-        free(TAKE_PTR(j->stuck_text));
-        j->revert = true;
+        job_add_rollback(j, by, force);
+        j->record.why_revert = pool_format(&j->pool, "requested by %s", who ?: "?");
+        j->record.stuck_text = NULL;
+        j->record.revert = true;
         j->attempts = 0;
-        j->ended_usec = 0;
-        log_event(EVENT_JOB_REVERTING, LOG_WARNING,
-                  &(EventContext){ .job = j->id, .job_units = j->units, .requester = by->user, .reason = by->reason },
-                  "Job %s is being rolled back: requested by %s", j->id, explained);
+        j->record.ended_usec = 0;
+        log_event(EVENT_JOB_REVERTING, LOG_WARNING, &context, "Job %s is being rolled back: requested by %s", j->id,
+                  explained);
         store_set_job(s, j, JOB_RUNNING, "rolling back");
         store_wake(s);
-        return 0;
 }

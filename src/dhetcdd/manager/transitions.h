@@ -24,5 +24,5 @@ void job_repeat_if_due(JobStore *s, Job *j, JobState state);
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without);
 
 /* For a finished job. After a refusal the job has its own state, text and end again. */
-int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) _must_check_;
+void job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force);
 void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *result);

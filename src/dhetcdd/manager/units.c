@@ -29,8 +29,8 @@ static int worker_message(sd_bus *bus, const char *what, const char *id, Transie
 
 /* systemd logs the description when it starts the unit, so the unit's journal names who asked. */
 static char *describe_run(const Job *j) {
-        _cleanup_free_ char *what = job_title(j->kind, j->nodes);
-        _cleanup_free_ char *who = requester_to_string(j->audit.requested_by ?: &(Requester){});
+        _cleanup_free_ char *what = job_title(j->kind, j->record.order.nodes);
+        _cleanup_free_ char *who = requester_to_string(j->record.order.requested_by ?: &(Requester){});
 
         if (!who)
                 return format("%s (job %s)", what, j->id);
@@ -43,10 +43,10 @@ static char *describe_unit(const Job *j, const char *verb) {
         if (streq(verb, "run"))
                 return describe_run(j);
 
-        what = job_phrase(j->kind->noun, j->nodes);
+        what = job_phrase(j->kind->noun, j->record.order.nodes);
         if (streq(verb, "revert"))
-                return format("Rolling back the %s (job %s)%s%s", what, j->id, j->why_revert ? ", " : "",
-                              j->why_revert ?: "");
+                return format("Rolling back the %s (job %s)%s%s", what, j->id, j->record.why_revert ? ", " : "",
+                              j->record.why_revert ?: "");
         return format("Recovering the %s (job %s)", what, j->id);
 }
 
@@ -64,7 +64,7 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
                 (void) snprintf(seconds, sizeof(seconds), "%" PRIu64, config->retry_budget_usec / USEC_PER_SEC);
         if (streq(verb, "retry")) {
                 argv[3] = seconds;
-                argv[4] = j->without;
+                argv[4] = j->record.without;
         }
 
         TransientUnit u = {

@@ -137,8 +137,8 @@ static int convert_record(const char *jobs_dir, const char *id, json_t **ret, Er
         if (r < 0)
                 return r;
 
-        if (!j->user)
-                j->user = user_name(j->uid);
+        if (!j->record.order.user)
+                j->record.order.user = pool_take(&j->pool, user_name((uint32_t) j->record.order.uid));
         *ret = job_to_json(j);
         return 0;
 }
