@@ -18,6 +18,10 @@
 Advice *advise_text(const char *format, ...) _printf_(1, 2) _must_check_;
 #define advise(purpose, ...) advise_on(/* host= */ NULL, purpose, __VA_ARGS__)
 Advice *advise_on(const char *host, const char *purpose, const char *command, ...) _printf_(3, 4) _must_check_;
+
+/* The two hints that most errors about the cluster give. */
+#define advise_doctor() advise("To diagnose the cluster, run", "dhetcd doctor")
+#define advise_members() advise("To list the members, run", "dhetcd cluster")
 Advice *advise_hint(const Hint *hint) _must_check_;
 
 /* Combines two pieces of advice, and frees them. Either may be NULL. */

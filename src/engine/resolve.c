@@ -150,6 +150,5 @@ int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS
                 return fail(reterr, r, "'%s' is not the name of a host, and the member list cannot be read: %s", name,
                             CAUSE(why, r), advise_text("Name the member by its address"));
 
-        return fail(reterr, -ENOENT, "'%s' is not the name or ID of a member, nor a host name", name,
-                    advise("To list the members, run", "dhetcd cluster"));
+        return fail(reterr, -ENOENT, "'%s' is not the name or ID of a member, nor a host name", name, advise_members());
 }

@@ -255,7 +255,7 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
                             own->config_error, advise("For details, run", "dhetcd doctor"));
         else if (need_quorum)
                 return fail(reterr, c->error_code, "the cluster does not answer: %s", CAUSE(c->error, c->error_code),
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            advise_doctor());
 
         if (c->list)
                 add_listed_members(c);

@@ -93,8 +93,7 @@ static int read_member_addresses(Work *w, void *ret, Error **reterr) {
 
         r = member_addresses(w, ret);
         if (r < 0)
-                return fail(reterr, r, "the member list cannot be read",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, r, "the member list cannot be read", advise_doctor());
         return 0;
 }
 

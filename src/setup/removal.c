@@ -75,8 +75,7 @@ int removal_check_idle(Error **reterr) {
 
         find_awaited(&awaited);
         if (strv_contains(awaited, SELF))
-                return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up", advise_doctor());
         if (awaited)
                 return fail(reterr, -EBUSY, "a job has left out %s, which is to be updated when it returns", *awaited,
                             advise("If that host is permanently lost, run", "dhetcd abandon %s", *awaited));

@@ -231,8 +231,7 @@ static int request_old_member(const char *address) {
                         return EXIT_DONE;
                 }
 
-        say_error("%s is not a member of the cluster", SHORT(address),
-                  advise("To list the members, run", "dhetcd cluster"));
+        say_error("%s is not a member of the cluster", SHORT(address), advise_members());
         return EXIT_FAILED;
 }
 

@@ -58,7 +58,7 @@ static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, Err
                 return 0;
 
         return fail(reterr, -EUCLEAN, "%s answers for cluster %" PRIx64 " instead of %" PRIx64, h->address, cluster_id,
-                    w->roster.etcd_cluster_id, advise("To diagnose the cluster, run", "dhetcd doctor"));
+                    w->roster.etcd_cluster_id, advise_doctor());
 }
 
 static bool is_timeout(int result) {

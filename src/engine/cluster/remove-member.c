@@ -56,7 +56,7 @@ static int fail_as_leader(const Work *w, const Host *leader, Error **reterr) {
 
         if (others_up <= voters / 2)
                 return fail(reterr, -EAGAIN, "%s stays the leader, and the quorum needs it", leader->address,
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            advise_doctor());
         return fail(reterr, -EAGAIN, "%s stays the leader", leader->address,
                     advise_on(leader->address, "To have another one elected, run", "systemctl stop " DH_ETCD_UNIT));
 }

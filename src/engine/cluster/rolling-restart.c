@@ -52,9 +52,9 @@ static int count_voters(Work *w, void *userdata, Error **reterr) {
                         silent = h;
         }
         if (silent && restart_stops_writes(v->listed, v->alive) && !restart_stops_writes(v->listed, expected))
-                return fail(
-                        reterr, -EHOSTDOWN, "%s is not restarted, because the quorum needs it while %s does not answer",
-                        v->restarting->address, silent->address, advise("To list the members, run", "dhetcd cluster"));
+                return fail(reterr, -EHOSTDOWN,
+                            "%s is not restarted, because the quorum needs it while %s does not answer",
+                            v->restarting->address, silent->address, advise_members());
         return 0;
 }
 
@@ -184,7 +184,7 @@ static int try_handover(Work *w, void *userdata, Error **reterr) {
                 if (h != member && w->request->kind->adds)
                         return fail(reterr, -EHOSTDOWN,
                                     "the leader %s is not restarted, because no other voter is ready to take over",
-                                    member->address, advise("To list the members, run", "dhetcd cluster"));
+                                    member->address, advise_members());
         return 0;
 }
 

@@ -51,11 +51,9 @@ static int note_given_up(Work *w, const Host *h, const Error *why) {
                 return 0;
 
         if (h)
-                text = error_new("the job has ended without %s: %s", h->address, why,
-                                 advise("To diagnose the cluster, run", "dhetcd doctor"));
+                text = error_new("the job has ended without %s: %s", h->address, why, advise_doctor());
         else
-                text = error_new("the job has ended without its step %s: %s", w->step->name, why,
-                                 advise("To diagnose the cluster, run", "dhetcd doctor"));
+                text = error_new("the job has ended without its step %s: %s", w->step->name, why, advise_doctor());
 
         return NOTE_ERROR(w, engine_notes, given_up, text, NULL);
 }

@@ -71,8 +71,7 @@ static int find_source(Work *w, Host **ret, Error **reterr) {
                 }
         }
         if (best == 0)
-                return fail(reterr, -EHOSTDOWN, "no member that has the cluster's data has a leader",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "no member that has the cluster's data has a leader", advise_doctor());
         return 0;
 }
 

@@ -14,8 +14,7 @@ static int by_name(const void *a, const void *b) {
 static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
         if (m->learner || !m->endpoint)
                 return fail(reterr, -EBUSY, "member %" PRIx64 " %s", m->id,
-                            m->learner ? "is a learner" : "has never started",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            m->learner ? "is a learner" : "has never started", advise_doctor());
         if (!member_address(m) || !m->peer_url)
                 return fail(reterr, -EUCLEAN, "member '%s' has no URL with an address, which ssh needs", m->name);
 

@@ -76,7 +76,7 @@ static int check_one_side(const Work *w, Error **reterr) {
                         if (rival && !host_is_lost(rival))
                                 return fail(reterr, -EUCLEAN,
                                             "the cluster is split, and the job would change hosts of both sides",
-                                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                            advise_doctor());
                 }
         return 0;
 }
@@ -228,8 +228,7 @@ int lock_apply(Work *w, Error **reterr) {
                         return begin_with_locks(w, reterr);
 
                 if (!repeatable || examinations == EXAMINATIONS_MAX)
-                        return fail(reterr, -EAGAIN, MEMBERS_CHANGED,
-                                    advise("To list the members, run", "dhetcd cluster"));
+                        return fail(reterr, -EAGAIN, MEMBERS_CHANGED, advise_members());
 
                 work_progress(w, MEMBERS_CHANGED ". The cluster is examined again");
                 r = examine_again(w, reterr);

@@ -155,7 +155,7 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
         text_make_printable(text);
 
         if (!general && !own)
-                return fail(reterr, -EUCLEAN, "%s", text, advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -EUCLEAN, "%s", text, advise_doctor());
         return fail(reterr, -EUCLEAN, "%s%s%s", text, own && own->n_reasons > 0 ? ". " : "", own, advice_of(general));
 }
 
@@ -210,8 +210,7 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
                 (void) fail(&fault, -EUCLEAN, "%s; etcd logs: %s", fault, answer->rejection);
 
         error_make_printable(fault);
-        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s", h->address, fault,
-                    advise("To diagnose the cluster, run", "dhetcd doctor"),
+        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s", h->address, fault, advise_doctor(),
                     advise_option(w->request, NULL, "force", "If this failure does not matter"));
 }
 
@@ -230,7 +229,7 @@ static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAn
                 return 0;
         if (kind->needs_keys && answer->untried)
                 return fail(reterr, -ENODATA, "%s: its etcd starts in a trial, but cannot be read: %s", h->address,
-                            SHORT(answer->untried), advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            SHORT(answer->untried), advise_doctor());
 
         if (answer->untried)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
@@ -264,8 +263,7 @@ static int find_logins(Trials *t, const json_t *present, Error **reterr) {
         t->root = client_login_of(strv_contains(t->without_login, ROOT_FOLDER) ? t->kind->passwords : present,
                                   ROOT_FOLDER);
         if (!t->root.user)
-                return fail(reterr, -ENOENT, DH_ROOT_CLIENT_DIR " has no user or no password",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -ENOENT, DH_ROOT_CLIENT_DIR " has no user or no password", advise_doctor());
         return 0;
 }
 

@@ -178,8 +178,7 @@ static Error *describe_failed_checks(const Work *w, const char *done, const char
 
         if (error_advises(found, "dhetcd doctor"))
                 return error_new("%sa check now fails: %s", done, found);
-        return error_new("%sa check now fails: %s", done, found,
-                         advise("To diagnose the cluster, run", "dhetcd doctor"));
+        return error_new("%sa check now fails: %s", done, found, advise_doctor());
 }
 
 Error *verify_failure(const Work *w) {

@@ -39,7 +39,7 @@ static int refuse_side_of_split(const char *path, Error **reterr) {
         if (strv_length(state.rivals) > 0)
                 return fail(reterr, -EUCLEAN,
                             "%s has the data of one side of a split, and is not moved aside for an addition", path,
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            advise_doctor());
         return 0;
 }
 

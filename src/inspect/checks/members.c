@@ -232,7 +232,7 @@ void check_removal_quorum(Examiner *e) {
                         e, NULL, NULL,
                         "without %s the cluster would have %zu members, of which %zu are healthy and %zu are needed",
                         leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1,
-                        advise_text("Start the others first"), advise("To list the members, run", "dhetcd cluster"));
+                        advise_text("Start the others first"), advise_members());
 }
 
 /* ---- data ---- */
@@ -440,22 +440,19 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
                 return;
         }
         if (member_works(m)) {
-                finding_message(f, "member %s is not healthy: %s", m->address, f->evidence,
-                                advise("To diagnose the cluster, run", "dhetcd doctor"));
+                finding_message(f, "member %s is not healthy: %s", m->address, f->evidence, advise_doctor());
                 return;
         }
 
         /* The replacement of this member would be refused for the other dead one in turn. */
         if (leaving && leaving != m && !member_works(leaving)) {
                 finding_message(f, "member %s is not healthy either: %s. Only one dead member can be replaced",
-                                m->address, m->error ?: f->evidence,
-                                advise("To diagnose the cluster, run", "dhetcd doctor"),
+                                m->address, m->error ?: f->evidence, advise_doctor(),
                                 advise_removal(e->view, m, "If it is permanently lost, remove it first"));
                 return;
         }
 
-        finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence,
-                        advise("To diagnose the cluster, run", "dhetcd doctor"),
+        finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence, advise_doctor(),
                         advise_replacement(e->view, m, "To put a new node in its place"),
                         advise_removal(e->view, m, "If it is permanently lost"));
 }

@@ -158,13 +158,13 @@ void check_quorum_is_lost(Examiner *e) {
                 return refuse(finding_add(e, NULL, NULL,
                                           "whether the quorum is lost could not be checked: neither etcd nor "
                                           "initial-cluster tells who the members are",
-                                          advise("To diagnose the cluster, run", "dhetcd doctor")),
+                                          advise_doctor()),
                               NULL, -ENODATA);
 
         refuse(finding_add(e, NULL, NULL, "%s: %zu of %zu members answer. A rescue would only lose data",
                            v->cluster.source == LIST_OF_QUORUM ? "the cluster has its quorum"
                                                                : "the quorum is not lost, and will return by itself",
-                           view_voters_alive(v), view_voters(v), advise("To list the members, run", "dhetcd cluster")),
+                           view_voters_alive(v), view_voters(v), advise_members()),
                NULL, -EINVAL);
 }
 

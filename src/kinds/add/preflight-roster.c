@@ -66,8 +66,7 @@ int preflight_plan_hosts(Work *w, const EtcdMembers *members, Error **reterr) {
                         return r;
         }
         if (planned != members->n)
-                return fail(reterr, -EUCLEAN, "two members have the same node number in their names",
-                            advise("To list the members, run", "dhetcd cluster"),
+                return fail(reterr, -EUCLEAN, "two members have the same node number in their names", advise_members(),
                             advise("Replace one", "dhetcd replace OLD NEW"));
         return 0;
 }
@@ -89,8 +88,7 @@ static int query_awaited(Work *w, void *userdata, Error **reterr) {
                 return r;
         if (!member_works(m))
                 return fail(reterr, -EHOSTDOWN, "'%s' is already a member of the cluster, but is not healthy (%s)",
-                            m->name, m->error ?: PLAIN("it has no leader"),
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            m->name, m->error ?: PLAIN("it has no leader"), advise_doctor());
         return 0;
 }
 
@@ -337,8 +335,7 @@ static int plan_living(Work *w, const EtcdMembers *members, Error **reterr) {
                 if (!work_find_member(w, members->items[i].id))
                         living.items[living.n++] = members->items[i];
         if (living.n == 0)
-                return fail(reterr, -EHOSTDOWN, "the only member is dead",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "the only member is dead", advise_doctor());
 
         return preflight_plan_hosts(w, &living, reterr);
 }

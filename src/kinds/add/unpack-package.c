@@ -115,8 +115,7 @@ static int unpack_apply(Work *w, Error **reterr) {
                 return 0;
 
         if (!source)
-                return fail(reterr, -EUCLEAN, "no member's %s can be read", DH_ETCD_CONFIG,
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -EUCLEAN, "no member's %s can be read", DH_ETCD_CONFIG, advise_doctor());
 
         r = host_settings(source->client, w->job, CALL_TIMEOUT, &settings, reterr);
         if (r < 0)

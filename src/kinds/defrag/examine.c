@@ -32,11 +32,10 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
                         continue;
                 if (member_answers(m))
                         return fail(reterr, -EHOSTDOWN, "member %s does not keep up with the leader", h->address,
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    advise_doctor());
                 if (h->this_host)
                         return fail(reterr, -EHOSTDOWN, "this host's member does not answer: %s", m->error,
-                                    advise_text("Run the command on another member"),
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    advise_text("Run the command on another member"), advise_doctor());
                 host_set_lost(h, true);
                 h->spared = true;
         }
@@ -63,7 +62,7 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
                 needed += m->status.db_size; /* the backup */
         if (free_bytes < 0)
                 return fail(reterr, -ENODATA, "%s: the free disk space could not be checked", h->address,
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            advise_doctor());
         if ((uint64_t) free_bytes >= needed)
                 return 0;
 
@@ -170,7 +169,7 @@ static int check_rejoining(Work *w, Examined *x, Error **reterr) {
         for (const Finding *f = findings.first; f; f = f->next)
                 if (streq(f->check->id, "trust-missing") || streq(f->check->id, "peer-unreachable"))
                         return fail(reterr, f->error, "%s: %s. A member that is stopped might not serve again", f->host,
-                                    f->evidence, advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    f->evidence, advise_doctor());
         return 0;
 }
 

@@ -280,8 +280,7 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
                 /* The operator must not confirm a list to which that job is about to add its folders. */
                 if (!w->transaction && h->facts.lock.job)
                         return fail(reterr, -EBUSY, "job %s has locked %s, and may still set data aside",
-                                    SHORT(h->facts.lock.job), h->address,
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    SHORT(h->facts.lock.job), h->address, advise_doctor());
 
                 int folders = list_folders(w, h, &paths, &bytes);
                 host_set_lost(h, folders == 0 && !h->this_host);

@@ -177,7 +177,7 @@ static int summarize(Work *w, Trial first_untried, Error **reterr) {
 
         return fail(reterr, -EUCLEAN, "the addition would %s with %zu problems. The first: %s", verdict, n, first,
                     advise("To list all problems, run", "journalctl -p err DHETCD_JOB=%s", w->job),
-                    refused ? advise("To diagnose the cluster, run", "dhetcd doctor") : NULL);
+                    refused ? advise_doctor() : NULL);
 }
 
 int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {

@@ -44,8 +44,7 @@ static int plan_members(Work *w, Examined *x, Error **reterr) {
                         return r;
         }
         if (!work_old_member(w))
-                return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
-                            advise("To list the members, run", "dhetcd cluster"));
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old, advise_members());
         if (members->n == 1)
                 return fail(reterr, -EINVAL, "%s is the only member, and cannot be removed", w->request->old);
         return 0;

@@ -160,8 +160,7 @@ static int check_all_work(const Work *w, const View *v, Error **reterr) {
                 if (!member_works(m) || m->lag > VOTER_LAG_MAX)
                         return fail(reterr, -EHOSTDOWN,
                                     "member %s is not healthy (%s), and a renewal needs every member", h->address,
-                                    m->error ?: PLAIN("it does not keep up with the leader"),
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"),
+                                    m->error ?: PLAIN("it does not keep up with the leader"), advise_doctor(),
                                     advise("If it is permanently lost", "dhetcd remove %s", h->address));
         }
         return 0;

@@ -56,8 +56,7 @@ static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
 
         if (v->cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN, "nothing can be fixed without the cluster's member list (%s)",
-                            v->cluster.error ?: PLAIN("no quorum"),
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                            v->cluster.error ?: PLAIN("no quorum"), advise_doctor());
 
         return repair_gather_clients(w, v, reterr);
 }
@@ -91,8 +90,7 @@ static int name_cluster(Work *w, Examined *x, Error **reterr) {
 
 static int require_repairs(Work *w, Examined *x, Error **reterr) {
         if (NOTES(w, repair_notes).n_repairs == 0)
-                return fail(reterr, -ENODATA, "nothing was found that is safe to fix",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return fail(reterr, -ENODATA, "nothing was found that is safe to fix", advise_doctor());
         return 0;
 }
 

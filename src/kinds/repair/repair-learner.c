@@ -36,8 +36,7 @@ static int repair_learner_apply(Work *w, Error **reterr) {
         if (!m)
                 return 0;
         if (!m->learner || *m->name != '\0')
-                return fail(reterr, -EBUSY, "member %" PRIx64 " has started in the meantime", id,
-                            advise("To list the members, run", "dhetcd cluster"));
+                return fail(reterr, -EBUSY, "member %" PRIx64 " has started in the meantime", id, advise_members());
         r = cluster_change(w, NULL, remove_from, &id, reterr);
         return r == -ENOENT ? 0 : r;
 }

@@ -149,7 +149,7 @@ static int leave_named_out(Work *w, View *v, Error **reterr) {
 
                 if (!m || !h || h->this_host)
                         return fail(reterr, -EINVAL, "--leave-out: '%s' is not the address of another member",
-                                    SHORT(address), advise("To list the members, run", "dhetcd cluster"));
+                                    SHORT(address), advise_members());
                 if (!host_is_member(h))
                         continue;
                 if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
@@ -207,13 +207,11 @@ static int find_cluster_id(Work *w, Error **reterr) {
                                     h->address);
                 if (id && !streq(id, h->facts.cluster_id))
                         return fail(reterr, -EUCLEAN, "%s is configured for cluster %s, and other members for %s",
-                                    h->address, h->facts.cluster_id ?: "?", id,
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    h->address, h->facts.cluster_id ?: "?", id, advise_doctor());
                 if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
                     !streq(h->facts.config.name, h->name))
                         return fail(reterr, -EUCLEAN, "%s: %s does not belong to the member %s at %s", h->address,
-                                    DH_ETCD_CONFIG, h->name, h->peer_url,
-                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
+                                    DH_ETCD_CONFIG, h->name, h->peer_url, advise_doctor());
                 id = h->facts.cluster_id;
         }
 

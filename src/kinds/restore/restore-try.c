@@ -72,7 +72,7 @@ static int check_pair(const Work *w, const Host *h, const Host *peer, Error **re
         return fail(reterr, -EKEYREJECTED,
                     "%s: its trusted-ca-file does not verify the peer certificate of %s, so the two could not form a "
                     "cluster",
-                    h->address, peer->address, advise("To diagnose the cluster, run", "dhetcd doctor"),
+                    h->address, peer->address, advise_doctor(),
                     advise_option(w->request, NULL, "force", "If the other members are enough"));
 }
 
