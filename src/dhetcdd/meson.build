@@ -5,8 +5,6 @@ dhetcdd_sources = files(
   'account-deephaven.c',
   'account-headline.c',
   'dhetcdd.c',
-  'history-list.c',
-  'account-steps.c',
   'job-account.c',
   'job-policy.c',
   'job-queue.c',

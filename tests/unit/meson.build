@@ -101,7 +101,7 @@ else
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/word-wrap.c',
       '../../src/dhetcdd/account-deephaven.c', '../../src/dhetcdd/job-account.c',
       '../../src/dhetcdd/account-clients.c', '../../src/dhetcdd/account-headline.c',
-      '../../src/dhetcdd/account-steps.c', '../../src/dhetcdd/job.c', '../../src/dhetcdd/job-account.c',
+      '../../src/dhetcdd/job.c',
       '../../src/dhetcdd/job-steps.c', '../../src/dhetcdd/job-view.c', '../../src/dhetcdd/old-formats/old-job.c',
       '../../src/dhetcdd/old-formats/v0-records.c'],
       [traits, guidance, txn, declare_dependency(link_args : '-Wl,--wrap=time,--wrap=clock_gettime,--wrap=getpwuid')]],

@@ -3,14 +3,17 @@
 #include "view-methods.h"
 
 #include "basic/advice.h"
+#include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/record-array.h"
-#include "dhetcdd/history-list.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-steps.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
 #include "dhetcdd/old-formats/v0-records.h"
+#include "disk/history/history.h"
+#include "kinds/kinds.h"
+#include "protocol/history-change.h"
 #include "protocol/probe.h"
 #include "reply.h"
 
@@ -175,6 +178,83 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
                 return r;
         text = job_changes(j, m->store.dir);
         return sd_bus_reply_method_return(message, "s", text);
+}
+
+/* The entry is written before the last installer run, whose result is only in the job record. `j` may be NULL. */
+static void add_installer_result(HistoryChange *change, const Job *j) {
+        const char *state = NULL;
+
+        if (!job_outcome_precedes_installer(change->kind, change->outcome))
+                return;
+
+        if (j)
+                state = j->record.own_end ? j->record.own_end->state : job_state_to_string(j->state);
+        if (streq(state, "failed"))
+                change->outcome = state;
+        else
+                change->installer_unknown = !streq(state, "succeeded");
+}
+
+static json_t *describe_change(const HistoryEntry *e, const JobQueue *own) {
+        _cleanup_strv_ char **members = entry_members(e), **left = NULL, **missed = NULL;
+        const char *ended = NULL;
+
+        FOREACH_ITEM (host, e, hosts) {
+                if (streq(host->left_by, e->job))
+                        strv_append(&left, host->address);
+                if (host->missed > 0)
+                        strv_append(&missed, host->address);
+        }
+        STRV_FOREACH (job, e->ends)
+                if (!streq(*job, e->job))
+                        ended = *job;
+
+        HistoryChange change = {
+                .entry = e->id,
+                .job = e->job,
+                .kind = e->kind,
+                .nodes = e->nodes,
+                .usec = e->usec,
+                .host = e->host,
+                .requested_by = e->requested_by,
+                .outcome = e->outcome,
+                .taken_over = strv_contains(e->ends, e->job),
+                .taken_over_by = e->taken_over_by,
+                .ended_job = ended,
+                .members = members,
+                .left = left,
+                .missed = missed,
+                .etcd_cluster_id = e->etcd_cluster_id,
+                .unfinished = e->unfinished ? e->unfinished->what : NULL,
+        };
+
+        add_installer_result(&change, job_queue_find(own, e->job));
+        return record_write(history_change_type(), &change);
+}
+
+/* Returns an array of HistoryChange. Of several entries of one job in a row, the last counts. */
+static int history_list_changes(const History *h, const JobQueue *own, json_t **ret) {
+        _cleanup_(history_entry_done) HistoryEntry previous = {};
+        _cleanup_json_ json_t *list = json_array();
+
+        for (unsigned n = 1; n <= h->n; n++) {
+                HistoryEntry e;
+                int r;
+
+                r = history_get(h, n, &e);
+                if (r < 0)
+                        return r;
+
+                if (streq(e.job, previous.job) && streq(e.kind, previous.kind))
+                        (void) json_array_remove(list, json_array_size(list) - 1);
+                history_entry_done(&previous);
+                previous = e;
+
+                json_array_append_new(list, describe_change(&e, own));
+        }
+
+        *ret = TAKE_PTR(list);
+        return 0;
 }
 
 int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_error *error) {

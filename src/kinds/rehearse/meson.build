@@ -6,5 +6,4 @@ kind_sources += files(
   'problems.c',
   'scratch.c',
   'state.c',
-  'unready.c',
 )
