@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "probe-methods.h"
+#include "methods.h"
 
 #include "basic/names.h"
 #include "basic/node-name.h"

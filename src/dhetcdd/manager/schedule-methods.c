@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "schedule-methods.h"
+#include "methods.h"
 
 #include <sys/random.h>
 

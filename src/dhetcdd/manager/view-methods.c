@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "view-methods.h"
+#include "methods.h"
 
 #include "basic/advice.h"
 #include "basic/json-util.h"
