@@ -3,12 +3,10 @@
 
 /* An addition, also for the kinds that are made of its steps. */
 
+#include "engine/steps/generate.h"
 #include "engine/steps/skeleton.h"
 #include "preflight.h"
 #include "shared-settings.h"
-#include "start.h"
-#include "trust-new-ca.h"
-#include "unpack-package.h"
 
 typedef struct AddNotes {
         bool unpacked_early; /* "trust-new-ca" has done the work of "unpack" */
@@ -61,3 +59,19 @@ int remove_late_nodes(Work *w, Error **reterr) _must_check_;
 
 /* Asks the host of the member that the job replaces, unless that is this host. */
 bool old_member_has_expired(Work *w);
+
+/* Runs the vendor's script that enables and starts etcd on a new node, for the present step. */
+int start_node(Work *w, Host *node, Error **reterr) _must_check_;
+
+/* Checks once that dh-etcd is active and enabled there. -EHOSTDOWN may pass, -EUCLEAN does not. */
+int start_check_unit(Work *w, Host *node, Error **reterr) _must_check_;
+
+/* Finds what any member lacks to accept the new nodes. Where the package does not show a node's certificate, the
+ * node's own facts are used, which must then be those after "unpack". */
+int members_find_lacking(Work *w, Lacking *ret, Error **reterr) _must_check_;
+
+/* The generator numbers all nodes by their order, whatever numbers the members have. */
+unsigned place_in_package(Work *w, const Host *node);
+
+/* Does the work of the step "unpack" now, unless it is done. That step then has nothing left to do. */
+int unpack_early(Work *w, Error **reterr) _must_check_;

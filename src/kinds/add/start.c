@@ -2,8 +2,6 @@
 
 /* Page, step 6: enable_dh_etcd_systemd.sh on the new node. */
 
-#include "start.h"
-
 #include "add.h"
 #include "basic/advice.h"
 #include "engine/cluster/cluster.h"

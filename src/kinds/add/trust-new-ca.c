@@ -4,8 +4,6 @@
  * trust the new CA, or self-signed certificate, beside their own. etcd reads what it trusts only when it starts, so
  * each is restarted, one at a time. They keep their certificates. */
 
-#include "trust-new-ca.h"
-
 #include "add.h"
 #include "basic/advice.h"
 #include "basic/error.h"
@@ -14,7 +12,6 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "inspect/view.h"
-#include "unpack-package.h"
 
 static int add_missing(Certificates *list, const Certificates *wanted, const Certificates *present) {
         for (size_t i = 0; i < wanted->n; i++)

@@ -6,8 +6,6 @@
  * changed there after the promotion is tried on copies now, so that a host on which it cannot be done is found while
  * the job can go back. */
 
-#include "unpack-package.h"
-
 #include "add.h"
 #include "basic/advice.h"
 #include "engine/hosts.h"
