@@ -6,7 +6,6 @@
 
 #include "basic/env-file.h"
 #include "basic/fs.h"
-#include "basic/json-util.h"
 #include "basic/string-util.h"
 
 #define FILE_SIZE_MAX (64U * 1024U)
