@@ -135,6 +135,7 @@ static bool start_services_early(Work *w, uint64_t waited) {
 static int conclude(Work *w, TxnState state, Error **reterr) {
         int r;
 
+        members_recover(w, state);
         if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
                 etcd_note_trouble(w);
 

@@ -90,7 +90,8 @@ static int run_and_judge_script(Work *w, ScriptRun *run, Error **reterr) {
         /* etcd is asked first, because an election is over within seconds. A member that the installer itself has
          * stopped is no sign of an outage. */
         run->etcd_missing = may_have_met_outage(w, run) && members_are_missing(w);
-        if (members_put_back(w, &run->members, end))
+        if (members_put_back(w, &run->members.hosts,
+                             work_is_stopped(w) && end->status < 0 ? "the job was canceled" : NULL))
                 run->etcd_missing = false;
 
         if (r < 0 && end->status <= 0)
@@ -248,6 +249,10 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
                 return r;
 
         r = NOTE(w, install_notes, exit_unconfirmed, true, reterr);
+        if (r < 0)
+                return r;
+
+        r = members_note_running(w, &run->members, reterr);
         if (r < 0)
                 return r;
 

@@ -2,25 +2,74 @@
 
 #include "members.h"
 
+#include <assert.h>
+
+#include "basic/digest.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "engine/retry.h"
 #include "inspect/hazards.h"
+#include "services/start-facts.h"
 #include "site/state.h"
+#include "systemd/host-state.h"
 
-#define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
+/* ---- starting the members that a run has stopped ---- */
 
-/* Returns whether the configuration, the data and the unit's program are those of the same member. */
-static bool is_as_before(const HostFacts *before, const HostFacts *now) {
-        static const char *const keys[] = { "config", "cluster_id", "tls", "identity" };
-        _cleanup_json_ json_t *a = host_facts_write(before), *b = host_facts_write(now);
+/* Returns a digest that stays the same while the configuration, the data and the binary are those of one member. */
+static const char *digest_member(const HostFacts *facts, char buffer[static DIGEST_HEX_SIZE]) {
+        _cleanup_json_ json_t *all = host_facts_write(facts);
+        _cleanup_json_ json_t *parts =
+                json_pack("[O?O?O?s?s?s?s?s?]", json_object_get(all, "config"), json_object_get(all, "tls"),
+                          json_object_get(all, "identity"), facts->cluster_id, facts->data_directory.path,
+                          facts->unit.program, host_facts_etcd(facts), facts->unit.user);
+        _cleanup_free_ char *text = json_dumps(parts, JSON_COMPACT | JSON_SORT_KEYS);
 
-        for (size_t i = 0; i < ELEMENTSOF(keys); i++)
-                if (!json_equal(json_object_get(a, keys[i]), json_object_get(b, keys[i])))
-                        return false;
-        return streq(before->data_directory.path, now->data_directory.path) &&
-               streq(before->unit.program, now->unit.program) && streq(host_facts_etcd(before), host_facts_etcd(now)) &&
-               streq(before->unit.user, now->unit.user);
+        assert(text); /* The facts were read from JSON. */
+        digest_bytes(text, strlen(text), buffer);
+        return buffer;
+}
+
+int members_note_running(Work *w, const MembersBefore *before, Error **reterr) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        RunningMember *running = pool_calloc(&pool, before->hosts.n, sizeof(RunningMember));
+        size_t n = 0;
+
+        for (size_t i = 0; i < before->hosts.n; i++) {
+                const HostFacts *facts = before->facts + i;
+                const ViewMember *member = view_member_by_id(&before->view, facts->identity.member_id);
+                char digest[DIGEST_HEX_SIZE];
+
+                if (!streq(facts->unit.active_state, "active"))
+                        continue;
+
+                running[n++] = (RunningMember){
+                        .host = before->hosts.items[i].address,
+                        .digest = pool_strdup(&pool, digest_member(facts, digest)),
+                        .version = member_works(member) ? member->status.version : NULL,
+                };
+        }
+        return NOTE_LIST(w, install_notes, running_members, running, n, reterr);
+}
+
+/* Records that the job is about to start a member. The start gives the unit another invocation ID, from which a
+ * recovery can tell whether it has taken place. */
+static void note_start(Work *w, const RunningMember *member, const char *invocation) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        _cleanup_free_ RunningMember *running = xcalloc(notes.n_running_members, sizeof(RunningMember));
+
+        for (size_t i = 0; i < notes.n_running_members; i++) {
+                running[i] = notes.running_members[i];
+                if (streq(running[i].host, member->host))
+                        running[i].invocation = invocation && *invocation ? invocation : "unknown";
+        }
+        (void) (NOTE_LIST(w, install_notes, running_members, running, notes.n_running_members, NULL) < 0);
+}
+
+static HostClient *find_client(const ProcessHosts *hosts, const char *address) {
+        for (size_t i = 0; i < hosts->n; i++)
+                if (streq(hosts->items[i].address, address))
+                        return hosts->items[i].client;
+        return NULL;
 }
 
 /* Why a member stays stopped. The command starts it only if the job has found nothing against that. */
@@ -28,61 +77,89 @@ typedef struct Obstacle {
         const char *why, *command;
 } Obstacle;
 
-/* Returns an empty Obstacle if there is none. `member` has its status from before the installer, or is NULL. */
-static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member,
-                                const ProgramEnd *end, bool *was_stopped) {
-        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(before) };
+/* Returns an empty Obstacle if there is none. `veto` is why the job may start no member, or NULL. */
+static Obstacle put_back_member(Work *w, HostClient *host, const RunningMember *member, const char *veto,
+                                bool *was_stopped) {
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts now = {};
+        char digest[DIGEST_HEX_SIZE];
 
-        if (!streq(before->unit.active_state, "active") || host_describe(host->client, CALL_TIMEOUT, &now, NULL) < 0)
+        if (!host || host_describe(host, CALL_TIMEOUT, &now, NULL) < 0)
                 return (Obstacle){};
         if (now.unit.job || (!streq(now.unit.active_state, "inactive") && !streq(now.unit.active_state, "failed")))
                 return (Obstacle){};
 
         *was_stopped = true;
         if (now.lock.job || now.unit.blocked)
-                return (Obstacle){ NOT_STARTED "another job has locked its host", "dhetcd doctor" };
-        if (!is_as_before(before, &now))
+                return (Obstacle){ "another job has locked its host", "dhetcd doctor" };
+        if (!streq(member->digest, digest_member(&now, digest)))
                 return (Obstacle){
-                        NOT_STARTED
                         "its configuration or its data has changed, so starting it could create a separate cluster",
                         "cat " DH_ETCD_CONFIG
                 };
-        if (!member_works(member) || host_survey(host->client, /* job= */ NULL, &request, &installed, NULL) < 0 ||
-            !installed.etcd.version || !version_same_minor(member->status.version, installed.etcd.version))
-                return (Obstacle){ NOT_STARTED "its binary is not known to be the same minor version of etcd, and "
-                                               "another version may convert its data irreversibly",
-                                   "systemctl cat " DH_ETCD_UNIT };
-        if (work_is_interrupted(w) || (work_is_stopped(w) && end->status < 0))
-                return (Obstacle){ NOT_STARTED "the job was canceled", START_ETCD_COMMAND };
 
+        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(&now) };
+        if (!member->version || host_survey(host, /* job= */ NULL, &request, &installed, NULL) < 0 ||
+            !installed.etcd.version || !version_same_minor(member->version, installed.etcd.version))
+                return (Obstacle){ "its binary is not known to be the same minor version of etcd, and another version "
+                                   "may convert its data irreversibly",
+                                   "systemctl cat " DH_ETCD_UNIT };
+        if (veto || work_is_interrupted(w))
+                return (Obstacle){ veto ?: "the job was interrupted", START_ETCD_COMMAND };
+        if (member->invocation && !streq(member->invocation, now.unit.invocation_id))
+                return (Obstacle){ "it may have been started once already, and a person may have stopped it again",
+                                   START_ETCD_COMMAND };
+
+        note_start(w, member, now.unit.invocation_id);
         work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, NULL,
-                   "Starting " DH_ETCD_UNIT " on %s, which was running before the installer ran", host->address);
-        if (host_start_processes(host->client, w->job, &(StartProcessesRequest){ .member = true }, NULL) < 0)
-                return (Obstacle){ NOT_STARTED "its host has refused that", "dhetcd doctor" };
+                   "Starting " DH_ETCD_UNIT " on %s, which was running before the installer ran", member->host);
+        if (host_start_processes(host, w->job, &(StartProcessesRequest){ .member = true }, NULL) < 0)
+                return (Obstacle){ "its host has refused that", "dhetcd doctor" };
         return (Obstacle){};
 }
 
-bool members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end) {
-        ProcessHosts *hosts = &before->hosts;
-        EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&hosts->pool, hosts->n, sizeof(ProcessNote)) };
+bool members_put_back(Work *w, const ProcessHosts *hosts, const char *veto) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&pool, notes.n_running_members, sizeof(ProcessNote)) };
         bool was_stopped = false;
 
-        for (size_t i = 0; i < hosts->n; i++) {
-                const HostFacts *facts = before->facts + i;
+        FOREACH_ITEM (member, &notes, running_members) {
                 const Obstacle obstacle =
-                        put_back_member(w, hosts->items + i, facts,
-                                        view_member_by_id(&before->view, facts->identity.member_id), end, &was_stopped);
+                        put_back_member(w, find_client(hosts, member->host), member, veto, &was_stopped);
+                _cleanup_free_ char *why = NULL;
 
-                if (obstacle.why && trouble.members)
-                        trouble.members[trouble.n_members++] =
-                                (ProcessNote){ hosts->items[i].address, "etcd", obstacle.why, obstacle.command };
+                if (!obstacle.why)
+                        continue;
+
+                why = format("it was stopped while the installer ran, and was not started, because %s", obstacle.why);
+                trouble.members[trouble.n_members++] =
+                        (ProcessNote){ member->host, "etcd", pool_strdup(&pool, why), obstacle.command };
         }
         if (trouble.n_members > 0)
                 (void) (NOTE(w, job_notes, etcd_trouble, &trouble, NULL) < 0);
+
+        /* After a shutdown, the recovery has to look again. */
+        if (!host_goes_down())
+                (void) (NOTE_LIST(w, install_notes, running_members, NULL, 0, NULL) < 0);
         return was_stopped;
 }
+
+void members_recover(Work *w, TxnState state) {
+        _cleanup_(process_hosts_done) ProcessHosts hosts = {};
+        const char *veto = "the job was interrupted";
+
+        if (w->stop_fd >= 0 || NOTES(w, install_notes).n_running_members == 0 || host_goes_down())
+                return;
+
+        if (job_starts_services(w))
+                veto = start_find_obstacle_without_etcd(w, state);
+
+        process_hosts_open_noted(w, &hosts);
+        (void) members_put_back(w, &hosts, veto);
+}
+
+/* ---- before a run ---- */
 
 void members_before_done(MembersBefore *before) {
         for (size_t i = 0; before->facts && i < before->hosts.n; i++)

@@ -5,7 +5,6 @@
 
 #include "services/ask.h"
 #include "inspect/view.h"
-#include "site/program.h"
 
 typedef struct MembersBefore {
         ProcessHosts hosts;
@@ -23,9 +22,15 @@ int members_await(Work *w, MembersBefore *ret, Error **reterr) _must_check_;
 /* Queries etcd once, and returns whether it lacks a quorum or a member at this moment. */
 bool members_are_missing(Work *w);
 
-/* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes.
- * Returns whether any member was found stopped. */
-bool members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);
+/* Lists the running members in the job log, directly before a run. No other member is ever started. */
+int members_note_running(Work *w, const MembersBefore *before, Error **reterr) _must_check_;
+
+/* Starts each listed member that the run has stopped, if that is safe, and records the others in the job's notes.
+ * `veto` is NULL, or a clause that says why none may be started. Returns whether any member was found stopped. */
+bool members_put_back(Work *w, const ProcessHosts *hosts, const char *veto);
+
+/* Does the same in a recovery, if the interrupted worker has not, under the rules for starting Deephaven's services. */
+void members_recover(Work *w, TxnState state);
 
 /* Fails if the job's installer may stop a member that the job could not start again. */
 int members_check_restartable(Work *w, const View *v, Error **reterr) _must_check_;

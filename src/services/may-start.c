@@ -31,7 +31,7 @@ static const char *find_obstacle(const StartFacts *facts) {
         if (veto)
                 return veto;
         if (!facts->installer_ended)
-                return "the installer was terminated, or may still be running";
+                return INSTALLER_MAY_STILL_RUN;
         if (facts->quorum != FACT_YES)
                 return "the original etcd cluster is not known to have a quorum";
         if (facts->keeps_version == FACT_YES)

@@ -6,6 +6,8 @@
 #include "compare.h"
 #include "engine/history/verdicts.h"
 
+#define INSTALLER_MAY_STILL_RUN "the installer was terminated, or may still be running"
+
 typedef struct StartFacts {
         bool may_be_taken_over; /* as in InstallerState */
         const char *forbidden;  /* see services_forbid_start() */

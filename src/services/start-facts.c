@@ -52,28 +52,43 @@ static bool install_await_end(Work *w) {
         return true;
 }
 
-/* With `foresees`, the step has yet to fail, and the installer may have yet to be ended. */
-static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
-        const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMembers *before = installer_state(w)->members_before;
-        uint64_t cluster_id = install_reinstalls_for(w);
-
+/* Gathers the facts that need no answer from etcd. With `foresees`, the step has yet to fail, and the installer may
+ * have yet to be ended. */
+static void gather_job_facts(Work *w, TxnState state, bool foresees, StartFacts *ret) {
         *ret = (StartFacts){
                 .may_be_taken_over = installer_state(w)->may_be_taken_over,
                 .forbidden = services_start_is_forbidden(w),
                 .interrupted = work_is_interrupted(w),
                 .was_stuck = txn_stuck_since(w->transaction) > 0,
                 .undecided = !foresees && !txn_is_decided(w->transaction),
-                .keeps_version = fact_of(cluster_id != 0),
-                .is_recovery = !before || w->stop_fd < 0,
+                .keeps_version = fact_of(install_reinstalls_for(w) != 0),
+                .is_recovery = !installer_state(w)->members_before || w->stop_fd < 0,
                 .rolled_back = state == TXN_ROLLED_BACK,
                 .all_serve = fact_of(!NOTES(w, job_notes).etcd_trouble),
         };
-        if (start_facts_find_veto(ret))
-                return;
+        if (!start_facts_find_veto(ret))
+                ret->installer_ended = foresees || install_await_end(w);
+}
 
-        ret->installer_ended = foresees || install_await_end(w);
+const char *start_find_obstacle_without_etcd(Work *w, TxnState state) {
+        StartFacts facts;
+
+        services_heed_stop(w);
+        gather_job_facts(w, state, /* foresees= */ false, &facts);
+        if (!facts.installer_ended)
+                return start_facts_find_veto(&facts) ?: INSTALLER_MAY_STILL_RUN;
+
+        /* Somebody may have stopped the worker during the wait for the installer's commands. */
+        services_heed_stop(w);
+        return services_start_is_forbidden(w);
+}
+
+static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
+        const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        const EtcdMembers *before = installer_state(w)->members_before;
+
+        gather_job_facts(w, state, foresees, ret);
         if (!ret->installer_ended)
                 return;
 
@@ -87,7 +102,7 @@ static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
                 ret->may_be_taken_over = installer_state(w)->may_be_taken_over = true;
 
         ret->interrupted = work_is_interrupted(w);
-        ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : cluster_id));
+        ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : install_reinstalls_for(w)));
         ret->same_members = fact_of(before && members_are_same(before, members));
 }
 

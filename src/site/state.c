@@ -7,6 +7,12 @@ DEFINE_RECORD(HandledService, handled_service,
         FIELD(name, .required = true),
         FIELD(started, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(RunningMember, running_member,
+        FIELD(host, .required = true),
+        FIELD(digest, .required = true),
+        FIELD(version),
+        FIELD(invocation));
+
 DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
         FIELD(cnf_original, .key = "cnf-original"),
@@ -20,6 +26,7 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(runs, .key = "installer-runs"),
         FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
         FIELD_LIST(handled_services, handled_service, .key = "handled-services"),
+        FIELD_LIST(running_members, running_member, .key = "running-members"),
         FIELD(start_forbidden, .key = "start-forbidden"),
         FIELD(installs),
         FIELD(lost_roles, .key = "lost-roles", .empty = EMPTY_NULL),

@@ -46,6 +46,15 @@ typedef struct HandledService {
 } HandledService;
 DECLARE_RECORD_PART(HandledService, handled_service);
 
+/* An etcd member that was running before the current run of the installer; see installer/members.h. */
+typedef struct RunningMember {
+        const char *host;
+        const char *digest;     /* of the facts that identify its configuration, data and binary */
+        const char *version;    /* of etcd; NULL if the member was not serving */
+        const char *invocation; /* the ID that its stopped unit had when the job was about to start it, or NULL */
+} RunningMember;
+DECLARE_RECORD_PART(RunningMember, running_member);
+
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
         bool exit_unconfirmed;                 /* master_install.sh may not have exited by itself */
@@ -64,6 +73,8 @@ typedef struct InstallNotes {
         size_t n_deephaven_before;
         const HandledService *handled_services;
         size_t n_handled_services;
+        const RunningMember *running_members; /* empty once the job has dealt with them after the run */
+        size_t n_running_members;
         const char *start_forbidden; /* see services_forbid_start() */
         const Hint *restart_tasks;   /* services/restarts.h */
         size_t n_restart_tasks;

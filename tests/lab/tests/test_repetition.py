@@ -85,6 +85,25 @@ class WithInstaller(Repetition, InterruptionCase):
         self.assertEqual((first["next_steps"], first["give_up_steps"]), ([], []))
         self.assertIn(f"Repeats: job {first['job']}", self.mail_about(second))
 
+    def test_killed_worker_whose_installer_has_stopped_etcd(self):
+        """The first run stops the only member."""
+        self.supervise_etcd()
+        self.lab.break_script("dh1", "master_install", "half-hang")
+        self.start()
+        self.wait("the installer hangs", lambda: self.pids("^sleep 2147483647"), 300)
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "is-active", "dh-etcd"], check=False).stdout, "inactive\n")
+        self.lab.fix("dh1")
+        self.kill_newest_worker()
+        first, second = self.assert_repeated()
+        journal = self.lab.journal("dh1", f"DHETCD_JOB={first['job']}")
+        self.assertIn(f"Starting dh-etcd.service on {address(1)}", journal)
+
+        # A further recovery relies on systemd keeping the invocation ID of a stopped unit.
+        log = self.lab.read("dh1", f"/var/lib/dhetcd/jobs/{first['job']}/log.jsonl")
+        self.assertRegex(log, '"running-members".*"invocation":"[0-9a-f]{32}"')
+        self.assertNotIn("etcd_trouble", first)
+        self.assert_site_works(second)
+
     def test_reboot_during_the_installer(self):
         self.start_and_hold_installer()
         self.lab.fix("dh1")

@@ -50,6 +50,17 @@ class SiteCase(NightCase):
         self.assertEqual(count, 1)
         self.lab.exec("dh1", ["sh", "-c", f"tee {DIR}/Installer-*.jar >{SCRIPT}"], input=text)
 
+    def supervise_etcd(self):
+        """The installer then stops the member on dh1 together with Deephaven."""
+        self.lab.write("dh1", "/etc/sudoers.d/etcd",
+                       "irisadmin ALL=(root) NOPASSWD: /usr/bin/systemctl * dh-etcd\n", 0o440)
+        self.lab.exec("dh1", ["sh", "-c", "cat >>/etc/monit/monitrc"], input=ETCD_UNDER_MONIT)
+        self.lab.dh_monit("dh1", "reload")
+        summary = ["/usr/illumon/latest/bin/dh_monit", "-B", "summary"]
+        self.wait("monit supervises etcd",
+                  lambda: re.search("etcd +OK", self.lab.exec("dh1", summary, check=False).stdout))
+        self.lab.wait_processes()
+
     def type_printed_commands(self, mail):
         for host, command in re.findall(r"(?m)^ +\d+\. Start the services that are down\. On (\S+): (.*)$", mail):
             self.typed(command, host=self.lab.host(host).name)
@@ -223,14 +234,7 @@ class EtcdUnderMonit(SiteCase):
 
     def setUp(self):
         super().setUp()
-        self.lab.write("dh1", "/etc/sudoers.d/etcd",
-                       "irisadmin ALL=(root) NOPASSWD: /usr/bin/systemctl * dh-etcd\n", 0o440)
-        self.lab.exec("dh1", ["sh", "-c", "cat >>/etc/monit/monitrc"], input=ETCD_UNDER_MONIT)
-        self.lab.dh_monit("dh1", "reload")
-        summary = ["/usr/illumon/latest/bin/dh_monit", "-B", "summary"]
-        self.wait("monit supervises etcd",
-                  lambda: re.search("etcd +OK", self.lab.exec("dh1", summary, check=False).stdout))
-        self.lab.wait_processes()
+        self.supervise_etcd()
 
     def test_member_is_started_again(self):
         job = self.grow()

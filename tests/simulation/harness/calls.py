@@ -35,6 +35,9 @@ class Call(NamedTuple):
     def starts_services(self) -> bool:
         return self.method == "monit-start" or (self.method == "StartProcesses" and not self.request().get("member"))
 
+    def starts_member(self) -> bool:
+        return self.method == "StartProcesses" and not self.starts_services()
+
     def logs_in(self) -> bool:
         return self.service == "ssh" or (self.host != local.HOST and self.message.get("connected") is False)
 

@@ -69,8 +69,9 @@ def end_window(network: Network, call: Call) -> Json:
 
 
 def awaits_last_run(site: Site, call: Call) -> bool:
-    """Deephaven is down and the nodes vote, so the last run has to start and to finish even after the window."""
-    relevant = (call.service == "disk" and call.stage != "conclude") or call.is_installer_phase()
+    """Deephaven is down and the nodes vote, so the last run has to start and to finish even after the window.
+    A recovery has no timer for the window."""
+    relevant = (call.service == "disk" and call.stage not in ("conclude", "recover")) or call.is_installer_phase()
     return relevant and site.scenario.scheduled and bool(site.installer.runs) and site.nodes_vote()
 
 
@@ -137,6 +138,11 @@ def stay_off(network: Network, call: Call) -> Json:
     return reply
 
 
+def may_stay_off(site: Site, call: Call) -> bool:
+    is_first_run = site.scenario.stops_etcd and call.stage == "install"
+    return call.is_installer_phase() and (site.scenario.bare or is_first_run)
+
+
 def may_precede_obstacle(site: Site, call: Call) -> bool:
     """repetition.py decides what happens between the two jobs."""
     return site.scenario == SCENARIOS["grow"] and call.method == "copy" and not site.etcd.outage.since
@@ -151,6 +157,12 @@ def lose_last_server(network: Network, call: Call) -> Json:
 def stop_service(network: Network, call: Call) -> Json:
     reply = network.deliver(call)
     network.site.deephaven.stop_controller()
+    return reply
+
+
+def stop_member(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    network.site.hosts[call.host - 1].stop_etcd(by_person=True)
     return reply
 
 
@@ -316,13 +328,13 @@ FAULTS = {
     "command-hangs": Fault("error", lambda site, call: call.is_installer_phase(), leave_command(FOREVER)),
     "question": Fault("error", lambda site, call: call.is_installer_phase(), ask_question),
     "monit-forgets": Fault("short", lambda site, call: call.method == "start", forget_start),
-    "crash-for-hours": Fault("signal", lambda site, call: site.scenario.bare and call.is_installer_phase(), stay_off,
-                             SIGKILL),
+    "crash-for-hours": Fault("signal", may_stay_off, stay_off, SIGKILL),
     "crash-host-late": Fault("signal", may_precede_obstacle, lose_last_server, SIGKILL),
     **{f"crash-{when}-{obstacle}": Fault("signal", may_precede_obstacle, signal=SIGKILL)
        for when in ("then", "later") for obstacle in ("edit", "install", "run", "stop", "wait")},
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
+    "crash-member-stops": Fault("signal", lambda site, call: call.starts_member(), stop_member, SIGKILL),
     "person-stops-all": Fault("short", lambda site, call: site.deephaven.is_half_started(), stop_configuration_server),
     "person-stops-early": Fault("short", lambda site, call: call.method == "jar", stop_service_early),
     "old-returns": Fault("short", may_boot_old_host, boot_old_host),

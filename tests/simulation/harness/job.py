@@ -19,6 +19,7 @@ from .worker import Worker
 
 CALLS_MAX = 20_000
 RECOVERIES_MAX = 3  # ExecStopPost=, and then both commands of a second unit
+LEFTOVER_TIME = 60 * SECOND  # for which the commands of a terminated installer may still be running on the nodes
 EXIT_STATUSES = (0, 1, 10, 11)
 FILE_CHANGED, INSTALLER_SILENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b01", "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af7"  # message IDs
 INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
@@ -168,6 +169,9 @@ class Job:
                 require(not self.recoveries, "a recovery has run the installer")
                 self.check_repetition()
                 self.site.installer.launch()
+            if call.starts_member() and self.recoveries:
+                require(self.site.etcd.now >= self.site.installer.terminated_at + LEFTOVER_TIME,
+                        "etcd was started while commands of the terminated installer may still have been running")
             reply = fault.inject(self.network, call)
             if fault.signal:
                 reply["signal"] = fault.signal

@@ -14,6 +14,9 @@ from .faults import FAULTS
 
 SINGLE_FAULTS = list(SCENARIOS)
 
+# The recovery has to start the member that the installer has stopped.
+MEMBER_STOPPED = [f"grow-monit,{step}/dh1/installer.stop/1:crash" for step in ("install", "install-again")]
+
 # A sweep of one of these cases adds a second fault to a rollback, or to a recovery in either direction.
 SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for fault in (
     "trust-new-ca/dh1/host.ManageUnit/1:cancel",
@@ -39,9 +42,10 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow,install/dh1/installer.copy/1:ssh-breaks",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
+    *MEMBER_STOPPED,
 ]
 
-QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2])
+QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2], *MEMBER_STOPPED)
 
 GROW_STAGES = ("examine", "prepare-installer", "install", "preflight", "install-again", "conclude")
 LEAVING_STAGES = ("remove-probe", "remove-dead", "remove-member", "remove-stop", "finish")

@@ -8,9 +8,8 @@ from model import SECOND, address_of, local, require
 from model.deephaven import START_ORDER
 from model.site import WINDOW
 
-from .job import Hit, Job
+from .job import LEFTOVER_TIME, Hit, Job
 
-LEFTOVER_TIME = 60 * SECOND  # for which the commands of a terminated installer may still be running on the nodes
 DELAY_MAX = 180 * SECOND  # by which a host that is lost before the point of no return may delay the start
 DOWNTIME_MAX = 600 * SECOND  # that the job may add to the installer's working time, for each fault
 SILENCE = 900 * SECOND  # after which a hanging installer may be ended
@@ -109,6 +108,18 @@ def check_starts(job: Job, outcome: str | None) -> None:
         require(delay <= DELAY_MAX, f"a lost host has kept Deephaven down for {delay // SECOND} s")
 
 
+def check_members(job: Job, outcome: str | None) -> None:
+    """A missing quorum is no excuse for a member that the installer has stopped, because that is its cause."""
+    prohibition = find_prohibition(job, outcome)
+    for host in job.site.hosts:
+        has_failed = any(hit.kind == "error" and hit.call.service == "host" and hit.call.host == host.number
+                         for hit in job.hits)
+        is_excused = prohibition not in (None, "no-quorum") or has_failed or job.site.etcd.is_cut_off(host.number)
+        require(not host.etcd_was_stopped or is_excused, f"etcd on dh{host.number} is left stopped")
+        require(not host.etcd_was_put_back or prohibition != "late-recovery",
+                f"etcd was started despite the rule '{prohibition}'")
+
+
 def unavoidable_delay(job: Job, hit: Hit) -> int:
     """Returns how long the fault may keep Deephaven down, in addition to DOWNTIME_MAX."""
     scenario = job.site.scenario
@@ -151,6 +162,7 @@ def check_early_end(job: Job, outcome: str | None) -> None:
 
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exceptions that the stopped services need."""
+    check_members(job, outcome)
     check_starts(job, outcome)
     check_downtime(job)
     check_silence(job)

@@ -84,7 +84,7 @@ def check_etcd(job: Job, outcome: str) -> None:
     if outcome == "succeeded" and (members := local.logged_note("members")):
         require(set(map(number_of, members)) == set(etcd.members), f"the summary lists the members {members}")
     if trouble := local.logged_note("etcd-trouble"):
-        has_cause = etcd.outage.since or any(host.etcd_was_stopped for host in job.site.hosts)
+        has_cause = etcd.outage.since or any(host.etcd_was_stopped or host.stopped_by_person for host in job.site.hosts)
         require(has_cause or trouble["state"] == "unknown", f"the summary reports etcd as {trouble['state']}")
     elif not etcd.has_quorum() and job.site.installer.runs:
         require(job.hits[-1].call.stage == "conclude", "the summary omits that etcd has no quorum")

@@ -39,6 +39,8 @@ def describe_unit(host: Host) -> Json:
     if process := host.etcd.processes.get(host.number):
         unit |= {"active_state": "active", "sub_state": "running", "invocation_id": f"{process.started:032x}",
                  "started_usec": process.started, "ready_usec": process.started}
+    elif host.last_start:
+        unit["invocation_id"] = f"{host.last_start:032x}"
     return unit
 
 

@@ -44,6 +44,9 @@ class Host:
         self.history: list[str] = []
         self.busy_until = 0  # Another job holds the lock until then.
         self.etcd_was_stopped = False  # by the installer, and not started since
+        self.etcd_was_put_back = False  # by the job, after the installer
+        self.stopped_by_person = False
+        self.last_start = 0  # of the etcd process that was stopped last
 
         # What the host records about the last job that has locked it:
         self.job = local.JOB
@@ -92,6 +95,11 @@ class Host:
         self.etcd_was_stopped = False
         self.etcd.start(self.number, self.files.issuer, self.files.trusted)
         self.etcd.now += SECOND
+
+    def stop_etcd(self, by_person: bool) -> None:
+        self.etcd_was_stopped, self.stopped_by_person = not by_person, by_person
+        self.last_start = self.etcd.processes[self.number].started
+        self.etcd.die(self.number)
 
     # ---- preparing ----
 
@@ -219,6 +227,7 @@ class Host:
         if request.get("member"):
             if self.number not in self.etcd.processes:
                 require(self.etcd_was_stopped, f"etcd was started on dh{self.number}, which no installer had stopped")
+                self.etcd_was_put_back = True
                 self.start_etcd()
             return
         if request.get("all"):

@@ -197,8 +197,7 @@ class Installer:
         if server.monit_stops:
             server.monit_runs = False
         if self.stops_etcd and number in self.etcd.processes and self.hosts[number - 1].original.enabled:
-            self.hosts[number - 1].etcd_was_stopped = True
-            self.etcd.die(number)
+            self.hosts[number - 1].stop_etcd(by_person=False)
 
     def change_server(self, phase: str, number: int) -> None:
         server = self.deephaven.servers[number]

@@ -23,7 +23,8 @@ def check_all_or_nothing(site: Site, added: bool, failed: bool, left_out: set[in
 
     require(set(etcd.members) == set(members), f"the members are {sorted(etcd.members)} instead of {members}")
     require(etcd.voters() == set(members), "a learner is left")
-    running = set(members) - {host.number for host in site.hosts if host.etcd_was_stopped}  # See services.py.
+    stopped = {host.number for host in site.hosts if host.etcd_was_stopped or host.stopped_by_person}
+    running = set(members) - stopped  # services.py checks whether these may stay stopped.
     running -= {etcd.gone, scenario.leaves if scenario.etcd_dead else 0}
     require(set(etcd.processes) == running, f"etcd runs on {sorted(etcd.processes)} instead of {sorted(running)}")
     require(etcd.keys == INITIAL_KEYS, f"etcd is left with the keys {list(etcd.keys)}")
