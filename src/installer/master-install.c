@@ -244,15 +244,16 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = NOTE(w, job_notes, installer_began_usec, NOTES(w, job_notes).installer_began_usec ?: now_real(), reterr);
-        if (r < 0)
-                return r;
-
         r = NOTE(w, install_notes, exit_unconfirmed, true, reterr);
         if (r < 0)
                 return r;
 
         r = members_note_running(w, &run->members, reterr);
+        if (r < 0)
+                return r;
+
+        /* This note comes last, because cluster.cnf is no longer restored afterwards. */
+        r = NOTE(w, job_notes, installer_began_usec, NOTES(w, job_notes).installer_began_usec ?: now_real(), reterr);
         if (r < 0)
                 return r;
 

@@ -10,6 +10,7 @@
 #include "engine/retry.h"
 #include "inspect/hazards.h"
 #include "services/start-facts.h"
+#include "site/effects.h"
 #include "site/state.h"
 #include "systemd/host-state.h"
 
@@ -149,7 +150,9 @@ void members_recover(Work *w, TxnState state) {
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
         const char *veto = "the job was interrupted";
 
-        if (w->stop_fd >= 0 || NOTES(w, install_notes).n_running_members == 0 || host_goes_down())
+        if (w->stop_fd >= 0 || !job_has_run_installer(w) || NOTES(w, install_notes).n_running_members == 0)
+                return;
+        if (host_goes_down())
                 return;
 
         if (job_starts_services(w))
