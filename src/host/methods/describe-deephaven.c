@@ -61,7 +61,18 @@ static uint64_t process_began_at(unsigned pid) {
         return now_real() - now_boot() + ticks * USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK);
 }
 
-/* The script is the first argument of a process, or the second after its interpreter. */
+/* Returns the script that a command line runs. It is the first argument, or follows a shell and its options. What
+ * follows "-c" is no script. The arguments are separated by NUL, and the last one is empty. */
+static const char *find_script(const char *argument) {
+        if (!streq(basename(argument), "bash") && !streq(basename(argument), "sh"))
+                return argument;
+
+        do
+                argument += strlen(argument) + 1;
+        while (argument[0] == '-' && !strchr(argument, 'c'));
+        return argument;
+}
+
 static bool installer_is_running(void) {
         _cleanup_(globfree) glob_t found = {};
 
@@ -69,15 +80,10 @@ static bool installer_is_running(void) {
         for (size_t i = 0; i < found.gl_pathc; i++) {
                 _cleanup_close_ int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
                 char text[STAT_SIZE_MAX] = "";
-                const char *program;
 
                 if (fd < 0 || read(fd, text, sizeof(text) - 2) < 0)
                         continue;
-
-                program = basename(text);
-                if (streq(program, "bash") || streq(program, "sh"))
-                        program = basename(text + strlen(text) + 1);
-                if (streq(program, INSTALLER_SCRIPT))
+                if (streq(basename(find_script(text)), INSTALLER_SCRIPT))
                         return true;
         }
         return false;

@@ -73,6 +73,8 @@ class WithInstaller(Repetition, InterruptionCase):
         self.assertNotIn("installation-unfinished", self.finding_ids())
 
     def test_killed_worker(self):
+        """A person who only reads the installer has not taken charge."""
+        self.typed(f"systemd-run --unit=reader sh -ec 'cd /; tail -F {DIR}/master_install.sh'")
         self.interrupt_installer()
         first, second = self.assert_repeated()
         self.assert_site_works(second)
@@ -134,7 +136,8 @@ class WithInstaller(Repetition, InterruptionCase):
 
     def test_person_runs_the_installer(self):
         self.hold_second_job("run.examine.before-intent")
-        self.typed(f"systemd-run --unit=by-hand --uid=dh_service bash -c 'exec -a {DIR}/master_install.sh sleep 600'")
+        self.lab.write("dh1", "/opt/master_install.sh", "#!/bin/bash -e\nsleep 600\nexit\n", 0o755)
+        self.typed("systemd-run --unit=by-hand --uid=dh_service /opt/master_install.sh")
         self.disarm()
         _, second = self.assert_repeated("refused")
         self.assertIn("somebody else is running the installer", self.mail_about(second))
