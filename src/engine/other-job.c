@@ -6,22 +6,15 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 
-int other_job_wait(Work *w, LockQuery ask, void *userdata, Error **reterr) {
-        uint64_t deadline = now_boot() + w->request->wait_timeout;
+int other_job_wait(Work *w, Attempt is_free, void *userdata, Error **reterr) {
+        bool waits = w->transaction && !w->request->options.no_wait; /* A probe never waits. */
+        const Poll poll = { waits ? now_boot() + w->request->wait_timeout : 0, USEC_PER_SEC, .reports = true };
+        int r;
 
-        for (;;) {
-                _cleanup_free_ Error *by = NULL;
-                int r = ask(w, userdata, &by, reterr);
-
-                if (r <= 0)
-                        return r;
-                if (!w->transaction || w->request->options.no_wait || now_boot() >= deadline) /* a probe never waits */
-                        return fail_with(reterr, -EBUSY, by);
-                work_waits(w, deadline, PLAIN(by->text));
-                r = work_sleep(w, USEC_PER_SEC);
-                if (r < 0)
-                        return r;
-        }
+        r = work_poll(w, &poll, is_free, userdata, reterr);
+        if (r < 0)
+                return r;
+        return r > 0 ? 0 : -EBUSY;
 }
 
 int other_job_can_end(const char *host, const char *job, const char *coordinator, Error **reterr) {
@@ -52,12 +45,12 @@ bool other_job_yields(const Work *w, const HostFacts *facts) {
         return w->request->kind->leaves_out || (w->request->old && strv_contains(facts->addresses, w->request->old));
 }
 
-int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, Error **ret_by, Error **reterr) {
+int other_job_leaves_free(const Work *w, const char *host, const HostFacts *facts, Error **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 
         if (!job || streq(job, w->job) || other_job_yields(w, facts))
-                return 0;
+                return 1;
         r = w->transaction ? other_job_can_end(host, job, coordinator, reterr) : 0; /* a job may run during a probe */
         if (r < 0)
                 return r;
@@ -67,8 +60,8 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
                 return fail(reterr, -EBUSY, "%s is locked by job %s of %s, which does not answer", host, job,
                             coordinator, advise("Take it over first", "dhetcd recover --takeover %s", job));
 
-        *ret_by = error_new("%s is locked by job %s of %s", host, job, coordinator ?: "?",
-                            advise_on(coordinator, "For details, run", "dhetcd show %s", job),
-                            advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
-        return 1;
+        (void) fail(reterr, -EBUSY, "%s is locked by job %s of %s", host, job, coordinator ?: "?",
+                    advise_on(coordinator, "For details, run", "dhetcd show %s", job),
+                    advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
+        return 0;
 }

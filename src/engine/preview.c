@@ -17,6 +17,7 @@
 #include "disk/schedule-dates.h"
 #include "guidance/job-command.h"
 #include "resolve.h"
+#include "retry.h"
 #include "systemd/admin-timers.h"
 #include "systemd/host-state.h"
 #include "window.h"
@@ -52,22 +53,24 @@ static int preview_own_job(Work *w, const char *dir, Error **reterr) {
         return preview_job(probe, reterr);
 }
 
+static int checks_pass(Work *w, void *dir, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = preview_own_job(w, dir, &why);
+        if (r >= 0 || r == -ECANCELED)
+                return 1;
+
+        (void) fail(reterr, r, "the checks do not pass yet after the boot: %s", error_first_cause(why, r));
+        return 0;
+}
+
 void preview_await(Work *w, const char *dir) {
-        uint64_t half = window_left(w) / 2, until = now_boot() + (half < BOOT_WAIT_MAX ? half : BOOT_WAIT_MAX);
+        uint64_t half = window_left(w) / 2;
+        const Poll poll = { now_boot() + (half < BOOT_WAIT_MAX ? half : BOOT_WAIT_MAX), BOOT_PAUSE, .reports = true };
 
-        while (w->request->options.after_boot && now_boot() < until) {
-                _cleanup_free_ Error *why = NULL, *text = NULL;
-                int r;
-
-                r = preview_own_job(w, dir, &why);
-                if (r >= 0 || r == -ECANCELED)
-                        return;
-
-                text = error_new("the checks do not pass yet after the boot: %s", error_first_cause(why, r));
-                work_waits(w, until, text);
-                if (work_sleep(w, BOOT_PAUSE) < 0)
-                        return;
-        }
+        if (w->request->options.after_boot && half > 0)
+                (void) (work_poll(w, &poll, checks_pass, (char *) dir, /* reterr= */ NULL) < 0);
 }
 
 /* ---- schedules ---- */

@@ -179,3 +179,27 @@ int work_wait_out(Work *w, Attempt attempt, void *userdata, Error **reterr) {
 
         return work_retry(w, &retry, attempt, userdata, reterr);
 }
+
+int work_poll(Work *w, const Poll *poll, Attempt query, void *userdata, Error **reterr) {
+        for (;;) {
+                _cleanup_free_ Error *why = NULL;
+                int r;
+
+                r = query(w, userdata, &why);
+                if (r < 0)
+                        return fail_with(reterr, r, why);
+                if (r > 0)
+                        return r;
+                if (now_boot() >= poll->until) {
+                        (void) fail_with(reterr, -ETIMEDOUT, why);
+                        return 0;
+                }
+
+                if (poll->reports)
+                        work_waits(w, poll->until, CAUSE(why, -EAGAIN));
+
+                r = work_sleep(w, poll->interval ?: POLL_INTERVAL);
+                if (r < 0)
+                        return r;
+        }
+}

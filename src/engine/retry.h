@@ -33,3 +33,14 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
 
 /* Repeats an attempt only after such errors, and only if the job has patience. */
 int work_wait_out(Work *w, Attempt attempt, void *userdata, Error **reterr) _must_check_;
+
+/* A wait with a fixed deadline, which the job's patience neither extends nor shortens. */
+typedef struct Poll {
+        uint64_t until;    /* CLOCK_BOOTTIME */
+        uint64_t interval; /* 0: POLL_INTERVAL */
+        bool reports;      /* The reason for the wait is logged, and shown in the unit's status. */
+} Poll;
+
+/* Repeats a query for as long as it returns 0, and returns its other results at once. Returns 0 at the deadline, with
+ * the reason that the query has last given in *reterr. The query runs at least once. */
+int work_poll(Work *w, const Poll *poll, Attempt query, void *userdata, Error **reterr) _must_check_;

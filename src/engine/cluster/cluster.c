@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "engine/notes.h"
+#include "engine/retry.h"
 #include "engine/work.h"
 
 #define TIMEOUT_MEMORY (180 * USEC_PER_SEC)
@@ -403,24 +404,18 @@ int cluster_mark(Work *w, uint64_t *ret_index, Error **reterr) {
         return r;
 }
 
+static int has_caught_up(Work *w, void *host, Error **reterr) {
+        return cluster_caught_up(w, host, CAUGHT_UP_MARGIN, NULL, NULL, reterr);
+}
+
 int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **reterr) {
-        uint64_t deadline = now_boot() + timeout;
+        int r;
 
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, &why);
-
-                if (r < 0)
-                        return fail_with(reterr, r, why);
-                if (r > 0)
-                        return 0;
-                if (now_boot() >= deadline)
-                        return fail(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s: %s",
-                                    h->address, timeout / USEC_PER_SEC, CAUSE(why, -ETIMEDOUT));
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
+        r = work_poll(w, &(Poll){ .until = now_boot() + timeout }, has_caught_up, (Host *) h, reterr);
+        if (r == 0)
+                return fail_prefix(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s",
+                                   h->address, timeout / USEC_PER_SEC);
+        return r < 0 ? r : 0;
 }
 
 /* ---- a write ---- */

@@ -13,6 +13,7 @@
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
+#include "engine/retry.h"
 #include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
 #include "later-job.h"
@@ -183,24 +184,21 @@ static int check_revertible(Work *w, bool force, Error **reterr) {
         return 0;
 }
 
+static int try_release(Work *w, void *userdata, Error **reterr) {
+        int *result = userdata;
+
+        *result = release_hosts(w, reterr);
+        return *result == -ESTALE ? -ESTALE : *result >= 0;
+}
+
 static int insist_on_release(Work *w, const TxnLimits *limits, Error **reterr) {
-        uint64_t deadline = now_boot() + limits->recover_usec;
+        const Poll poll = { now_boot() + limits->recover_usec, limits->pause_usec, .reports = true };
+        int result;
 
         work_no_cancel(w);
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = release_hosts(w, &why);
-
-                if (r >= 0)
-                        return 0;
-                if (r == -ESTALE || now_boot() >= deadline)
-                        return fail(reterr, r, "nothing was rolled back, but a host is still locked: %s",
-                                    CAUSE(why, r));
-                work_waits(w, deadline, CAUSE(why, r));
-                r = work_sleep(w, limits->pause_usec);
-                if (r < 0)
-                        return fail_with(reterr, r, why);
-        }
+        if (work_poll(w, &poll, try_release, &result, reterr) > 0)
+                return 0;
+        return fail_prefix(reterr, result, "nothing was rolled back, but a host is still locked");
 }
 
 int work_end_revert_check(Work *w, const TxnLimits *limits, const Error *why, Error **reterr) {

@@ -35,7 +35,7 @@ static bool has_flag(const Work *w, ExamineFlags flags) {
 
 /* ---- this host ---- */
 
-static int own_is_locked(Work *w, void *userdata, Error **ret_by, Error **reterr) {
+static int own_is_free(Work *w, void *userdata, Error **reterr) {
         HostFacts *own = userdata;
         int r;
 
@@ -45,8 +45,8 @@ static int own_is_locked(Work *w, void *userdata, Error **ret_by, Error **reterr
                 return r;
 
         if (!w->transaction || has_flag(w, EXAMINE_MENDS | EXAMINE_THIS_HOST))
-                return 0;
-        return other_job_has_locked(w, "this host", own, ret_by, reterr);
+                return 1;
+        return other_job_leaves_free(w, "this host", own, reterr);
 }
 
 /* A rescue asks no other host later on. Any other job compares the histories once it has the hosts' facts. */
@@ -63,7 +63,7 @@ static int align_this_host(Work *w, Examined *x, Error **reterr) {
 static int gather_this_host(Work *w, Examined *x, Error **reterr) {
         int r;
 
-        r = other_job_wait(w, own_is_locked, &x->own, reterr);
+        r = other_job_wait(w, own_is_free, &x->own, reterr);
         if (r < 0)
                 return r;
 

@@ -11,6 +11,7 @@
 #include "engine/hosts.h"
 #include "engine/other-job.h"
 #include "engine/recover/overtaken.h"
+#include "engine/retry.h"
 #include "engine/roster-file.h"
 #include "examine.h"
 
@@ -31,40 +32,39 @@ static const char *lock_to_take_over(const Work *w, const Host *h) {
         return other_job_yields(w, &h->facts) ? h->facts.lock.job : w->request->options.ends_job;
 }
 
-static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Error **reterr) {
-        const LockRequest request = {
-                .plan = plan,
-                .instead_of = lock_to_take_over(w, h),
-                .reopen = w->revert != REVERT_NONE,
-        };
+typedef struct Locking {
+        Host *host;
+        LockRequest request;
+        bool yields; /* A lock that yields to this job is busy only while the host itself tries to end the lock's job. */
+} Locking;
 
-        /* A lock that yields to this job is busy only while the host itself tries to end the lock's job. */
-        bool yields = other_job_yields(w, &h->facts);
-        uint64_t until = yields ? now_boot() + w->config->step_timeout_usec : deadline;
+static int try_lock(Work *w, void *userdata, Error **reterr) {
+        const Locking *l = userdata;
+        int r;
+
+        r = lock_for_job(w, l->host, l->request, reterr);
+        if (r >= 0)
+                return 1;
+        if (r != -EBUSY)
+                return r;
+        return l->yields ? 0 : check_holder(w, l->host, reterr);
+}
+
+static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Error **reterr) {
+        Locking locking = {
+                .host = h,
+                .request = { .plan = plan, .instead_of = lock_to_take_over(w, h), .reopen = w->revert != REVERT_NONE },
+                .yields = other_job_yields(w, &h->facts),
+        };
+        uint64_t until = locking.yields ? now_boot() + w->config->step_timeout_usec : deadline;
+        const Poll poll = { w->request->options.no_wait ? 0 : until, USEC_PER_SEC, .reports = true };
+        int r;
 
         h->hold = HOLD_LOCKED;
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r;
-
-                r = lock_for_job(w, h, request, &why);
-                if (r >= 0)
-                        return 0;
-                if (r != -EBUSY)
-                        return fail_with(reterr, r, why);
-
-                r = yields ? 0 : check_holder(w, h, reterr);
-                if (r < 0)
-                        return r;
-
-                if (w->request->options.no_wait || now_boot() >= until)
-                        return fail_with(reterr, -EBUSY, why);
-
-                work_waits(w, until, CAUSE(why, -EBUSY));
-                r = work_sleep(w, USEC_PER_SEC);
-                if (r < 0)
-                        return r;
-        }
+        r = work_poll(w, &poll, try_lock, &locking, reterr);
+        if (r < 0)
+                return r;
+        return r > 0 ? 0 : -EBUSY;
 }
 
 /* A side without entries of its own would take the other side's history, and the split would be forgotten. */

@@ -12,8 +12,8 @@ static bool has_learner(const EtcdMembers *m) {
         return false;
 }
 
-/* What cannot be asked is no coordinator: the preflight then says what is wrong with it. */
-static int voter_is_locked(Work *w, const EtcdMember *m, Error **ret_by, Error **reterr) {
+/* A host that does not answer counts as free here. The preflight reports it later. */
+static int voter_is_free(Work *w, const EtcdMember *m, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -21,11 +21,14 @@ static int voter_is_locked(Work *w, const EtcdMember *m, Error **ret_by, Error *
         int r;
 
         if (m->learner || strv_length(m->peer_urls) != 1 || address_from_url(m->peer_urls[0], address, &port) < 0)
-                return 0;
+                return 1;
         h = work_add_host(w, address, NULL, 0, NULL, NULL, 0);
         r = host_describe(h->client, CALL_TIMEOUT, &facts, NULL);
         work_drop_last_host(w);
-        return r >= 0 ? other_job_has_locked(w, address, &facts, ret_by, reterr) : r == -ECANCELED ? r : 0;
+        if (r < 0)
+                return r == -ECANCELED ? r : 1;
+
+        return other_job_leaves_free(w, address, &facts, reterr);
 }
 
 typedef struct Listing {
@@ -34,7 +37,7 @@ typedef struct Listing {
         bool outdated;
 } Listing;
 
-static int learner_is_of_job(Work *w, void *userdata, Error **ret_by, Error **reterr) {
+static int no_job_has_learner(Work *w, void *userdata, Error **reterr) {
         Listing *listing = userdata;
         const EtcdMembers *members;
         int r;
@@ -48,13 +51,13 @@ static int learner_is_of_job(Work *w, void *userdata, Error **ret_by, Error **re
 
         members = listing->view->cluster.list;
         for (size_t i = 0; has_learner(members) && i < members->n; i++) {
-                r = voter_is_locked(w, members->items + i, ret_by, reterr);
-                if (r != 0)
+                r = voter_is_free(w, members->items + i, reterr);
+                if (r <= 0)
                         return r;
         }
-        return 0;
+        return 1;
 }
 
 int preflight_wait_for_learner(Work *w, const HostFacts *own, View *v, Error **reterr) {
-        return other_job_wait(w, learner_is_of_job, &(Listing){ own, v }, reterr);
+        return other_job_wait(w, no_job_has_learner, &(Listing){ own, v }, reterr);
 }

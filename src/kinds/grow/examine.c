@@ -54,7 +54,7 @@ static int examine_cluster_once(Work *w, Error **reterr) {
         return examine_members_alone(w, reterr);
 }
 
-static int a_host_is_locked(Work *w, void *userdata, Error **ret_by, Error **reterr) {
+static int all_hosts_are_free(Work *w, void *userdata, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 int r;
 
@@ -62,11 +62,11 @@ static int a_host_is_locked(Work *w, void *userdata, Error **ret_by, Error **ret
                 if (r < 0)
                         return r;
 
-                r = other_job_has_locked(w, h->address, &h->facts, ret_by, reterr);
-                if (r != 0)
+                r = other_job_leaves_free(w, h->address, &h->facts, reterr);
+                if (r <= 0)
                         return r;
         }
-        return 0;
+        return 1;
 }
 
 static bool has_found_lock(const Work *w) {
@@ -85,7 +85,7 @@ static int examine_cluster(Work *w, Error **reterr) {
                 if (r != 0 || !w->transaction || !has_found_lock(w))
                         return r;
 
-                r = other_job_wait(w, a_host_is_locked, NULL, reterr);
+                r = other_job_wait(w, all_hosts_are_free, NULL, reterr);
                 if (r < 0)
                         return r;
 

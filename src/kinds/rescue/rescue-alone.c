@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/error.h"
+#include "engine/retry.h"
 #include "rescue.h"
 
 /* Checks once. Returns 1 if the member is alone, 0 if not (*reterr says why), or -ECANCELED. */
-static int is_alone(Work *w, Error **reterr) {
+static int is_alone(Work *w, void *userdata, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         Host *own = work_this_host(w);
         int r;
@@ -38,20 +39,10 @@ static int is_alone(Work *w, Error **reterr) {
 }
 
 int rescue_wait_alone(Work *w, uint64_t timeout, Error **reterr) {
-        uint64_t deadline = now_boot() + timeout;
+        int r;
 
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = is_alone(w, &why);
-
-                if (r > 0)
-                        return 0;
-                if (r == 0 && now_boot() >= deadline)
-                        r = -ETIMEDOUT;
-                if (r < 0)
-                        return fail_with(reterr, r, why);
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
+        r = work_poll(w, &(Poll){ .until = now_boot() + timeout }, is_alone, /* userdata= */ NULL, reterr);
+        if (r < 0)
+                return r;
+        return r > 0 ? 0 : -ETIMEDOUT;
 }
