@@ -192,7 +192,7 @@ before the job, if the node's version is unknown, or if the service name could b
 *dh_monit*, such as "all". It starts monit itself only on hosts with dhetcd.
 
 If the installer has stopped an etcd member, the job tries once to start it, provided that its configuration,
-data and minor version are unchanged and the installer was not canceled.
+data and minor version are unchanged and the installer was not canceled. A recovery follows the rules for services.
 
 # REPLACING A MEMBER
 
