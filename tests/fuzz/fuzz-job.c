@@ -20,7 +20,7 @@ static void check_job(const json_t *text) {
         if (r < 0)
                 return;
         MUST(job_id_is_valid(job->id) && strv_length(job->record.order.nodes) >= 1 &&
-             strv_length(job->nodes) <= JOB_NODES_MAX);
+             strv_length(job->record.order.nodes) <= JOB_NODES_MAX);
         STRV_FOREACH (node, job->record.order.nodes)
                 MUST(address_check(*node) >= 0);
         written = job_to_json(job);
