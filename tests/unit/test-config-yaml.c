@@ -86,6 +86,16 @@ static void test_parse_refuses(void **state) {
         assert_int_equal(config_yaml_parse("a\0b: c", 6, (ConfigYaml *[]){ NULL }, NULL), -EBADMSG);
 }
 
+static void test_latin1_comment_is_located(void **state) {
+        static const char text[] = "name: a\n\n# caf\xE9 au lait\nx: y\n";
+        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+        _cleanup_free_ Error *why = NULL;
+
+        assert_int_equal(config_yaml_parse(text, strlen(text), &c, &why), -EBADMSG);
+        assert_non_null(strstr(why->text, "line 3: "));
+        assert_non_null(strstr(why->text, "UTF-8"));
+}
+
 /* What etcd 3.5 reads of them was measured. */
 static void test_spellings(void **state) {
         static const char *const cases[] = {
@@ -307,9 +317,9 @@ int main(void) {
         static const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_read_as_etcd_does),  cmocka_unit_test(test_repeated_section_replaces),
                 cmocka_unit_test(test_utf16_is_only_read), cmocka_unit_test(test_parse),
-                cmocka_unit_test(test_parse_refuses),      cmocka_unit_test(test_spellings),
-                cmocka_unit_test(test_expansion_limits),   cmocka_unit_test(test_shared_settings),
-                cmocka_unit_test(test_cluster_entries),
+                cmocka_unit_test(test_parse_refuses),      cmocka_unit_test(test_latin1_comment_is_located),
+                cmocka_unit_test(test_spellings),          cmocka_unit_test(test_expansion_limits),
+                cmocka_unit_test(test_shared_settings),    cmocka_unit_test(test_cluster_entries),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

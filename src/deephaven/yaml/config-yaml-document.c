@@ -484,6 +484,15 @@ static void note_second_document(Builder *b, yaml_parser_t *parser, size_t line)
         note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
 }
 
+/* libyaml reports an invalid character only by its offset. */
+static int bad_character(const Builder *b, const yaml_parser_t *parser, Error **reterr) {
+        size_t line = 1;
+
+        for (size_t i = 0; i < parser->problem_offset && i < b->size; i++)
+                line += b->text[i] == '\n';
+        return fail(reterr, -EBADMSG, "line %zu: %s", line, parser->problem);
+}
+
 static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
         for (;;) {
                 _cleanup_(yaml_event_delete) yaml_event_t event = {};
@@ -492,6 +501,8 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
                 if (!yaml_parser_parse(parser, &event)) {
                         if (parser->error == YAML_MEMORY_ERROR)
                                 out_of_memory();
+                        if (parser->error == YAML_READER_ERROR)
+                                return bad_character(b, parser, reterr);
                         return bad_yaml(&parser->problem_mark, parser->problem ?: "invalid YAML", reterr);
                 }
 
