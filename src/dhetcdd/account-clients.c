@@ -43,13 +43,10 @@ void account_add_client_servers(JobView *view) {
                 return;
 
         client_servers_describe_unreachable(view->notes.client_servers, view->notes.n_client_servers, &unreachable);
-
         client_servers_describe_unlisted(view->notes.client_servers, view->notes.n_client_servers, &unlisted);
-
         client_servers_describe_unchecked(view->notes.client_servers, view->notes.n_client_servers, &unchecked);
 
         STRV_FOREACH (text, unreachable)
-
                 job_view_add_line(view, "Warning", "%s, and may lose etcd if another member fails", *text);
         STRV_FOREACH (text, unlisted)
                 job_view_add_line(view, "Warning", "%s, because the client files there are out of date", *text);

@@ -9,7 +9,6 @@
 #include "deephaven/installer.h"
 #include "kinds/kinds.h"
 
-/* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
 int request_set_path(const char *name, const char *path) {
         if (!text_is_utf8(path)) {
                 say_error("The path %s is not UTF-8", path);
@@ -20,6 +19,7 @@ int request_set_path(const char *name, const char *path) {
         return EXIT_DONE;
 }
 
+/* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
 int request_path(const char *name, const char *path) {
         _cleanup_free_ char *real = realpath(path, NULL);
 

@@ -4,5 +4,5 @@
 #include "cli/cli.h"
 #include "protocol/probe.h"
 
-/* Prints the table of members, and a summary. `brief` omits the table if all is well. Returns an exit code. */
+/* Prints the table of members, and a summary. `brief` omits the table if all is well. */
 void cluster_print(const ClusterStatus *cluster, bool brief);
