@@ -35,7 +35,7 @@ static const char *lock_to_take_over(const Work *w, const Host *h) {
 typedef struct Locking {
         Host *host;
         LockRequest request;
-        bool yields; /* A lock that yields to this job is busy only while the host itself tries to end the lock's job. */
+        bool yields; /* Such a lock is busy only while the host itself tries to end the lock's job. */
 } Locking;
 
 static int try_lock(Work *w, void *userdata, Error **reterr) {

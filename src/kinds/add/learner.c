@@ -34,8 +34,8 @@ static int has_applied(Work *w, void *userdata, Error **reterr) {
         return 0;
 }
 
-/* Returns 1 if the learner applies an entry that the leader writes now, else 0 with the reason in *reterr. A learner that
- * was cut off a moment ago is also near the leader's index. The errors are those of learner_in_sync(). */
+/* Returns 1 if the learner applies an entry that the leader writes now, else 0 with the reason in *reterr. A learner
+ * that was cut off a moment ago is also near the leader's index. The errors are those of learner_in_sync(). */
 static int receives_entries(Work *w, Error **reterr) {
         uint64_t mark;
         int r;
