@@ -99,8 +99,8 @@ static void announce(Work *w, TxnState state) {
         _cleanup_free_ char *what = job_phrase(w->request->kind->noun, w->request->nodes),
                             *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
 
-        work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,
-                   "Recovering the %s, which was left %s%s", what, txn_state_to_string(state), how ?: "");
+        work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL, "Recovering the %s %s%s",
+                   state == TXN_STUCK ? "stuck" : "interrupted", what, how ?: "");
 }
 
 /* Answers whose job it is. Returns 0 if this worker goes on; else as the engine. */
