@@ -336,7 +336,10 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
         _cleanup_free_ Error *canceled = NULL, *text = NULL;
         int r;
 
-        if (error == -ECANCELED && t->ops->canceled && !txn_is_abandoned(t, i))
+        /* A step that cannot be undone keeps its own explanation, which says what remains, unless it has none. */
+        bool is_explained = txn_is_abandoned(t, i) && !streq(CAUSE(why, error)->text, strerror(ECANCELED));
+
+        if (error == -ECANCELED && t->ops->canceled && !is_explained)
                 canceled = t->ops->canceled(t->work);
         why = canceled ?: why;
         text = error_new("%s" STEP_NAME_SEPARATOR "%s", t->steps[i]->name, CAUSE(why, error));

@@ -136,6 +136,24 @@ static void test_final(void **state) {
         }
 }
 
+static void cancel_final_step(const Error *explanation) {
+        new_world();
+        make_final(1);
+        w->fail_step = 1;
+        w->fail_point = BEFORE_APPLY;
+        w->cancels = true;
+        w->cancel_text = explanation;
+        assert_int_equal(run(), TXN_FAILED);
+}
+
+static void test_canceled_final_step_has_a_cause(void **state) {
+        cancel_final_step(NULL);
+        assert_non_null(strstr(w->last_why, "the host was shut down"));
+
+        cancel_final_step(PLAIN("its changes are kept"));
+        assert_non_null(strstr(w->last_why, "its changes are kept"));
+}
+
 /* A plan without a point of no return. */
 static void test_final_alone(void **state) {
         _cleanup_(txn_freep) Txn *t = NULL;
@@ -297,6 +315,7 @@ int main(void) {
                 cmocka_unit_test(test_tried_again_without_a_snapshot),
                 cmocka_unit_test(test_killed_everywhere),
                 cmocka_unit_test(test_final),
+                cmocka_unit_test(test_canceled_final_step_has_a_cause),
                 cmocka_unit_test(test_final_alone),
                 cmocka_unit_test(test_final_reverted),
                 cmocka_unit_test(test_remembers),

@@ -16,6 +16,8 @@ static int at(unsigned step, int point, Error **reterr) {
         if (w->fail_step == (int) step && w->fail_point == point && w->fail_times > 0) {
                 if (w->fail_times != UINT_MAX)
                         w->fail_times--;
+                if (w->cancels)
+                        return fail_with(reterr, -ECANCELED, w->cancel_text);
                 return fail(reterr, -EREMOTEIO, "step %u fails at %d", step, point);
         }
         return 0;
@@ -162,7 +164,12 @@ static Error *missing(Work *work) {
         return w->missing ? error_new("one is missing") : NULL;
 }
 
+static Error *canceled(Work *work) {
+        return error_new("the host was shut down");
+}
+
 const TxnOps ops = {
+        .canceled = canceled,
         .snapshot = snapshot,
         .undo_commit = undo_commit,
         .undo = undo,

@@ -27,6 +27,8 @@ typedef struct World {
         unsigned undo_order[64], n_undo;
         unsigned applied[STEPS], snapshots[STEPS];
         bool no_cancel;
+        bool cancels;             /* The failure is a cancellation. */
+        const Error *cancel_text; /* the step's explanation of it, or NULL */
         char last_why[256];
         TxnState ended;
         unsigned loud;      /* reports that were not told before */
