@@ -84,9 +84,17 @@ static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
                 return r;
         if ((c->flags & METHOD_CHANGES) && !is_unit)
                 return call_run_unit(c, ret, reterr);
-        if (c->flags & METHOD_ADMIN)
+        if (c->flags & METHOD_ADMIN) {
                 r = admin_user_read(c->bus, c->request.call.admin, &c->admin, reterr);
-        return r < 0 ? r : method->run(c, ret, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = method->run(c, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return json_check_text(*ret, reterr);
 }
 
 static json_t *make_result(int error, const json_t *answer, const Error *why) {
@@ -138,8 +146,6 @@ int main(int argc, char *argv[]) {
                 r = method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);
-        if (r >= 0)
-                r = json_check_text(answer, &why);
 
         result = make_result(r, answer, why);
         if (is_unit)

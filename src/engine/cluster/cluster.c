@@ -412,10 +412,12 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **ret
         int r;
 
         r = work_poll(w, &(Poll){ .until = now_boot() + timeout }, has_caught_up, (Host *) h, reterr);
+        if (r < 0)
+                return r;
         if (r == 0)
                 return fail_prefix(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s",
                                    h->address, timeout / USEC_PER_SEC);
-        return r < 0 ? r : 0;
+        return 0;
 }
 
 /* ---- a write ---- */
