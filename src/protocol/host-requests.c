@@ -189,7 +189,6 @@ DEFINE_RECORD(ManageUnitRequest, manage_unit_request,
 
 void host_call_add(json_t *request, const HostCall *call) {
         json_object_update_new(request, record_write(host_call_type(), call));
-        return;
 }
 
 void host_call_drop_private(json_t *request) {

@@ -94,7 +94,6 @@ void job_options_set(JobOptions *options, const char *name, json_t *value) {
 
         json_object_set_new(json, name, value);
         *options = job_options_parse(json);
-        return;
 }
 
 void job_options_remove(JobOptions *options, const char *name) {

@@ -112,7 +112,6 @@ static void add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer
 
         json = survey_answer_write(&part);
         json_object_update_missing(answer, json);
-        return;
 }
 
 int survey_run(const Call *c, json_t **ret, Error **reterr) {
