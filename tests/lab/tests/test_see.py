@@ -197,8 +197,9 @@ class See(LabCase):
         steps = [s["step"] for s in plan["steps"]]
         self.assertEqual((steps[0], steps[-1]), ("preflight", "unlock"))
         for step in plan["steps"]:
-            self.assertRegex(text, rf"(?m)^ *{step['index']} +{step['step']} .* {re.escape(step['title'])}$")
-            self.assertEqual(text.count(f"  {step['title']}\n"), 1)
+            description = step["why"] if step["skipped"] else step["title"]
+            self.assertRegex(text, rf"(?m)^ *{step['index']} +{step['step']} .* {re.escape(description)}$")
+            self.assertEqual(text.count(description), 1)
         self.assertEqual(plan["members_after"], 3)
         self.assertEqual([s["step"] for s in plan["steps"] if s["restarts"] and not s["perhaps"]], [])
         self.assertEqual(plan["outage_seconds"], 0)
@@ -243,14 +244,17 @@ class See(LabCase):
 
     def test_e_pager(self):
         """On a terminal what is longer than it goes through a pager; its end is not an error, and none is by wish."""
-        for options, lines in (([], 3), (["--no-pager"], 30)):
+        for options, is_paged in (([], True), (["--no-pager"], False)):
             terminal = Terminal(self.lab, 80, ["dhetcd", *options, "plan", address(3)], env=["SYSTEMD_PAGER=head -n 3"])
             try:
                 self.wait_showing("the plan is shown", lambda t=terminal: t.exit_code() is not None, terminal)
                 self.assertEqual(terminal.exit_code(), SUCCEEDED, terminal.screen())
                 shown = [x for x in terminal.screen("-S", "-").splitlines()
                          if x.strip() and not x.startswith(("Pane is dead", "Waiting for"))]
-                (self.assertLessEqual if lines == 3 else self.assertGreater)(len(shown), lines, shown)
+                if is_paged:
+                    self.assertLessEqual(len(shown), 3, shown)
+                else:
+                    self.assertIn("Nothing was changed", shown[-1], shown)
             finally:
                 terminal.close()
 
