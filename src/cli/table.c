@@ -137,24 +137,25 @@ static char **make_cells(const Column *columns, size_t n, const json_t *rows) {
         return TAKE_PTR(cells);
 }
 
-/* A cell that is cut is the line's last. */
+/* Each cell is padded on its left, so that a line that is cut never has spaces beyond `width`. */
 static void print_row(const Column *columns, size_t n, char *const *cells, bool heading, const size_t *widths, FILE *f,
                       int fd, size_t width) {
-        size_t used = 0;
+        size_t used = 0, column_start = 0;
 
         for (size_t c = 0; c < n; c++) {
-                size_t room = width == 0 ? SIZE_MAX : used < width ? width - used : 0, w = text_width(cells[c]);
-                _cleanup_free_ char *cut = text_cut(cells[c], w < room ? w : room);
+                _cleanup_free_ char *cut = NULL;
+                size_t w = text_width(cells[c]), start = column_start + (columns[c].right ? widths[c] - w : 0);
 
-                if (widths[c] == 0 || room == 0)
+                if (widths[c] == 0)
                         continue;
-                if (columns[c].right)
-                        fprintf(f, "%*s", (int) (widths[c] - w), "");
-                fprintf(f, "%s%s%s", heading ? "" : colour_on(fd, word_colour(cells[c], columns[c].colour)), cut,
-                        colour_off(fd));
-                if (c + 1 < n)
-                        fprintf(f, "%*s", (int) (columns[c].right ? 2 : widths[c] - w + 2), "");
-                used += widths[c] + 2;
+                if (width > 0 && start >= width)
+                        break;
+
+                cut = text_cut(cells[c], width > 0 ? width - start : w);
+                fprintf(f, "%*s%s%s%s", (int) (start - used), "",
+                        heading ? "" : colour_on(fd, word_colour(cells[c], columns[c].colour)), cut, colour_off(fd));
+                used = start + w;
+                column_start += widths[c] + 2;
         }
         fputc('\n', f);
 }

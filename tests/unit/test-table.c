@@ -50,6 +50,15 @@ static void test_spares_columns_then_cuts(void **state) {
                                  "b   1234  -\n");
 }
 
+static void test_no_line_is_wider_than_the_terminal(void **state) {
+        for (size_t width = 1; width < 32; width++) {
+                _cleanup_free_ char *text = printed(rows, width, true);
+
+                for (char *rest = text; rest;)
+                        assert_in_range(text_width(strsep(&rest, "\n")), 0, width);
+        }
+}
+
 static void test_cells_are_cleaned(void **state) {
         static const char *const evil[] = { "\033[2J", "x\ny", "\t", "ü", NULL };
         _cleanup_free_ char *text = printed(evil, 0, false);
@@ -132,6 +141,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_as_wide_as_it_is),
                 cmocka_unit_test(test_spares_columns_then_cuts),
+                cmocka_unit_test(test_no_line_is_wider_than_the_terminal),
                 cmocka_unit_test(test_cells_are_cleaned),
                 cmocka_unit_test(test_what_integers_are),
                 cmocka_unit_test(test_cut),
