@@ -367,7 +367,7 @@ static void print_remarks(const ScheduleEntry *entry) {
 void schedules_print(const ScheduleList *schedules) {
         static const Column columns[] = {
                 { "NEXT", "next_usec", CELL_DAY },
-                { "ON", "on" },
+                { "ON", "on", .spare = true },
                 { "UNTIL", "until" },
                 { "NODES", "nodes" },
                 { "BY", "user" },

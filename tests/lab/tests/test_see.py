@@ -276,12 +276,12 @@ class See(LabCase):
 
     def test_e_tables_fit(self):
         """At 80 and at 200 columns."""
-        self.look("schedule", "--no-check", address(3), "--on=2098-01-01")
+        self.look("schedule", "--no-check", address(3), "--on=2098-01-01 02:00", "--until=05:00", "--reason=CHG-1042")
         self.assert_table(["ID", "NAME", "ROLE", "DB SIZE", "INDEX", "LAG", "HEALTH"], ["ADDRESS", "VERSION", "IN USE"], "cluster")
         for options in ([], ["--restart=always"]):
             self.assert_table(["#", "STEP", "TIME", "OUTAGE", "RESTARTS", "DESCRIPTION"], ["HOSTS"], *options, "plan", address(3))
-        self.assert_table(["NEXT", "ON", "UNTIL", "NODES", "BY", "REASON"], [], "schedule")
-        self.assert_table(["NEXT", "ON", "UNTIL", "NODES", "BY", "REASON"], [], "list")
+        self.assert_table(["NEXT", "UNTIL", "NODES", "BY", "REASON"], ["ON"], "schedule")
+        self.assert_table(["NEXT", "UNTIL", "NODES", "BY", "REASON"], ["ON"], "list")
         self.look("unschedule", address(3))
 
     # -- JSON -------------------------------------------------------------------------------
