@@ -145,7 +145,8 @@ class Install(InstallerCase):
         gap = cnf(1, generated=False) + f"DH_NODE_3_ADDRESS={address(3)}\nDH_NODE_3_ROLE_ETCD=true\n"
         self.assertIn("gap", typed(gap, "gap", expect=REFUSED))
         self.lab.write("dh1", CNF, cnf(1).replace("DH_NODE_COUNT=1", "DH_NODE_COUNT=2"))
-        self.assertIn("-DH_NODE_COUNT=2", self.install())
+        self.assertIn(f"updating {CNF}", self.install())
+        self.assertRegex(self.lab.read("dh1", CNF), r"(?m)^DH_NODE_COUNT=1$")
         plain = cnf(1, generated=False).replace("\r", "")
         for saved, says in ((plain.replace("\n", "\r\n"), "CRLF"), ("\ufeff" + plain, "byte order mark"),
                             (plain.replace("DH_NODE_1_NAME", "export DH_NODE_1_NAME"), "export")):
