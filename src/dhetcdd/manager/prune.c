@@ -13,21 +13,28 @@ static void stop_sparing(Job **j) {
                 (*j)->kept = false;
 }
 
-/* The backups are read only if one of them is about to be deleted. */
-static Job *find_prunable(JobQueue *q, const Config *config) {
+static bool has_damaged_backup(const Job *j, const Config *config) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        Job *j = job_queue_prunable(q, config, now_real());
+        StoredBackup b;
 
-        if (!j || !j->kind->is_backup)
-                return j;
+        return j->kind->is_backup && backup_store_find(BACKUP_STORE(config), j->id, &pool, &b) >= 0 && b.about.damaged;
+}
 
-        for (size_t i = 0; i < q->n; i++) {
-                StoredBackup b;
+/* Before a backup is deleted, it and the newer ones are looked up on disk, because a damaged one does not count. */
+static Job *find_prunable(JobQueue *q, const Config *config) {
+        Job *found = job_queue_prunable(q, config, now_real());
 
-                q->jobs[i]->damaged =
-                        backup_store_find(BACKUP_STORE(config), q->jobs[i]->id, &pool, &b) >= 0 && b.about.damaged;
+        for (size_t i = q->n; i > 0 && found && found->kind->is_backup; i--) {
+                Job *j = q->jobs[i - 1];
+
+                if (j->damaged != has_damaged_backup(j, config)) {
+                        j->damaged = !j->damaged;
+                        found = job_queue_prunable(q, config, now_real());
+                }
+                if (j == found)
+                        break;
         }
-        return job_queue_prunable(q, config, now_real());
+        return found;
 }
 
 bool prune_jobs(JobStore *s) {

@@ -6,7 +6,7 @@ import re
 import time
 import unittest
 
-from support import CONF, REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase
+from support import CONF, REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase, address
 from upgrade import holding
 
 
@@ -35,6 +35,27 @@ class Daemon(LabCase):
         self.assertEqual(old_backups(), [f"{number:08x}" for number in range(1, 7)])
         self.assertEqual(self.job(backup["job"])["state"], "succeeded")
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
+
+    def test_damaged_backup_displaces_no_intact_one(self):
+        self.lab.write("dh1", CONF, "[job]\nKeepBackups=2\n")
+        self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
+        jobs = self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
+
+        def back_up():
+            done = self.dhetcd("backup", "--json=short")
+            self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+            return jobs / json.loads(done.stdout)["job"]
+
+        oldest = back_up()
+        intact, damaged = back_up(), back_up()
+        self.wait("the third backup displaces the first", lambda: not oldest.exists(), 30)
+        (damaged / "damaged").touch()
+        back_up()
+        self.dhetcd("add", address(1))  # dhetcdd prunes when it starts a job.
+        self.assertTrue(intact.exists() and damaged.exists())
+
+        back_up()
+        self.wait("two newer intact backups displace both", lambda: not intact.exists() and not damaged.exists(), 30)
 
     def test_a_state_that_cannot_be_saved_is_saved_later(self):
         with holding(self.lab, "dh1", "*", prefix="dhetcd-job-"):
