@@ -13,11 +13,12 @@ static void stop_sparing(Job **j) {
                 (*j)->kept = false;
 }
 
+/* A missing backup counts as damaged. */
 static bool has_damaged_backup(const Job *j, const Config *config) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup b;
 
-        return j->kind->is_backup && backup_store_find(BACKUP_STORE(config), j->id, &pool, &b) >= 0 && b.about.damaged;
+        return j->kind->is_backup && (backup_store_find(BACKUP_STORE(config), j->id, &pool, &b) < 0 || b.about.damaged);
 }
 
 /* Before a backup is deleted, it and the newer ones are looked up on disk, because a damaged one does not count. */

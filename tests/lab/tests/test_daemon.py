@@ -36,7 +36,7 @@ class Daemon(LabCase):
         self.assertEqual(self.job(backup["job"])["state"], "succeeded")
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
 
-    def test_damaged_backup_displaces_no_intact_one(self):
+    def check_displaces_no_intact_backup(self, spoil):
         self.lab.write("dh1", CONF, "[job]\nKeepBackups=2\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         jobs = self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
@@ -49,13 +49,19 @@ class Daemon(LabCase):
         oldest = back_up()
         intact, damaged = back_up(), back_up()
         self.wait("the third backup displaces the first", lambda: not oldest.exists(), 30)
-        (damaged / "damaged").touch()
+        spoil(damaged)
         back_up()
         self.dhetcd("add", address(1))  # dhetcdd prunes when it starts a job.
         self.assertTrue(intact.exists() and damaged.exists())
 
         back_up()
         self.wait("two newer intact backups displace both", lambda: not intact.exists() and not damaged.exists(), 30)
+
+    def test_damaged_backup_displaces_no_intact_one(self):
+        self.check_displaces_no_intact_backup(lambda job: (job / "damaged").touch())
+
+    def test_deleted_backup_displaces_no_intact_one(self):
+        self.check_displaces_no_intact_backup(lambda job: (job / "etcd.snapshot").unlink())
 
     def test_a_state_that_cannot_be_saved_is_saved_later(self):
         with holding(self.lab, "dh1", "*", prefix="dhetcd-job-"):
