@@ -128,17 +128,25 @@ static size_t reason_index(const Job *j) {
         return streq(reason, BACKUP_NIGHTLY) ? 1 : 2;
 }
 
-Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
+static bool has_made_backup(const Job *j) {
+        return j->kind->is_backup && j->state == JOB_SUCCEEDED;
+}
+
+Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now,
+                        bool (*is_damaged)(const Job *j, const Config *keep)) {
         unsigned
                 newer[_JOB_STATE_MAX] = {}; /* by how they ended: jobs that were refused push out no job that was not */
         unsigned backups[3] = {};           /* by reason; they push out no job that can still be rolled back */
         unsigned intact[3] = {};            /* the same without the damaged ones */
         unsigned routine = 0;               /* nor do these, which may be made every night too */
+        unsigned all_backups[3] = {};
         uint64_t newest = 0, second = 0;
 
         for (size_t i = 0; i < q->n; i++) {
                 uint64_t ended = q->jobs[i]->record.ended_usec;
 
+                if (has_made_backup(q->jobs[i]))
+                        all_backups[reason_index(q->jobs[i])]++;
                 if (ended > newest) {
                         second = newest;
                         newest = ended;
@@ -153,12 +161,13 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
 
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
-                if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
+                if (has_made_backup(j)) {
                         size_t reason = reason_index(j);
+                        bool damaged = all_backups[reason] > keep->keep_backups && is_damaged(j, keep);
 
                         backups[reason]++;
-                        intact[reason] += !j->damaged;
-                        if ((j->damaged ? backups : intact)[reason] > keep->keep_backups)
+                        intact[reason] += !damaged;
+                        if ((damaged ? backups : intact)[reason] > keep->keep_backups)
                                 return j;
                 } else if (j->kind->routine || j->record.order.options.idle) {
                         if (++routine > keep->keep_jobs)

@@ -42,5 +42,7 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next);
 /* Returns an ended job to forget: one that ended more than `keep_days` before now and before the newest two, or that is
  * older than the newest `keep_jobs` that ended in the same state; of backups that succeeded, one that is older than the
  * newest `keep_backups`, and no other. A damaged backup takes the place of no intact one.
- * Routine jobs are counted apart too. Stuck ones, and those marked as kept, stay. NULL where there is none. */
-Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now);
+ * Routine jobs are counted apart too. Stuck ones, and those marked as kept, stay. NULL where there is none.
+ * `is_damaged` may read the disk, so it is called only if there are more than `keep_backups` backups of a reason. */
+Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now,
+                        bool (*is_damaged)(const Job *j, const Config *keep));

@@ -35,7 +35,6 @@ typedef struct Job {
         bool worker_crashed;      /* before it had written anything to the job log */
         bool unsaved;             /* the disk did not take its newest state yet */
         bool kept;                /* it is not pruned, since a record cannot be read   */
-        bool damaged;             /* its backup was damaged or missing when it was last looked up */
         uint64_t gathering_since; /* CLOCK_BOOTTIME; 0 once no further unit may join the job */
         unsigned attempts;        /* transient units that this daemon started for it */
 } Job;

@@ -140,9 +140,14 @@ static void test_rollback_waits(void **state) {
         assert_ptr_equal(job_queue_running(&q), finished);
 }
 
+static bool none_is_damaged(const Job *j, const Config *keep) {
+        return false;
+}
+
 static Job *prunable(const JobQueue *q, unsigned keep_jobs, unsigned keep_days, uint64_t now) {
-        return job_queue_prunable(
-                q, &(Config){ .keep_jobs = keep_jobs, .keep_days = keep_days, .keep_backups = KEEP_BACKUPS }, now);
+        const Config keep = { .keep_jobs = keep_jobs, .keep_days = keep_days, .keep_backups = KEEP_BACKUPS };
+
+        return job_queue_prunable(q, &keep, now, none_is_damaged);
 }
 
 static void test_pruning(void **state) {
@@ -208,6 +213,10 @@ static void test_pruning_of_backups(void **state) {
         assert_null(prunable(&q, 1, 90, now));
 }
 
+static bool all_but_the_oldest_are_damaged(const Job *j, const Config *keep) {
+        return j->record.ended_usec > 1;
+}
+
 static void test_pruning_of_damaged_backups(void **state) {
         _cleanup_(job_queue_done) JobQueue q = {};
         const Config keep = { .keep_backups = 1 };
@@ -216,12 +225,12 @@ static void test_pruning_of_damaged_backups(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(backups); i++) {
                 backups[i] = make(&q, JOB_SUCCEEDED, i + 1);
                 backups[i]->kind = job_kind_from_string("backup");
-                backups[i]->damaged = i > 0;
+                backups[i]->record.ended_usec = i + 1;
         }
 
-        assert_ptr_equal(job_queue_prunable(&q, &keep, 0), backups[1]);
+        assert_ptr_equal(job_queue_prunable(&q, &keep, 0, all_but_the_oldest_are_damaged), backups[1]);
         job_queue_remove(&q, backups[1]);
-        assert_null(job_queue_prunable(&q, &keep, 0));
+        assert_null(job_queue_prunable(&q, &keep, 0, all_but_the_oldest_are_damaged));
 }
 
 static void test_pruning_of_verifications(void **state) {

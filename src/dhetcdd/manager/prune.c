@@ -18,24 +18,7 @@ static bool has_damaged_backup(const Job *j, const Config *config) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup b;
 
-        return j->kind->is_backup && (backup_store_find(BACKUP_STORE(config), j->id, &pool, &b) < 0 || b.about.damaged);
-}
-
-/* Before a backup is deleted, it and the newer ones are looked up on disk, because a damaged one does not count. */
-static Job *find_prunable(JobQueue *q, const Config *config) {
-        Job *found = job_queue_prunable(q, config, now_real());
-
-        for (size_t i = q->n; i > 0 && found && found->kind->is_backup; i--) {
-                Job *j = q->jobs[i - 1];
-
-                if (j->damaged != has_damaged_backup(j, config)) {
-                        j->damaged = !j->damaged;
-                        found = job_queue_prunable(q, config, now_real());
-                }
-                if (j == found)
-                        break;
-        }
-        return found;
+        return backup_store_find(BACKUP_STORE(config), j->id, &pool, &b) < 0 || b.about.damaged;
 }
 
 bool prune_jobs(JobStore *s) {
@@ -45,7 +28,7 @@ bool prune_jobs(JobStore *s) {
 
         if (config_load(NULL, &config, NULL, NULL) < 0)
                 return false; /* the next order is refused for it, with its text */
-        for (unsigned n = 0; (j = find_prunable(&s->queue, config)); n++) {
+        for (unsigned n = 0; (j = job_queue_prunable(&s->queue, config, now_real(), has_damaged_backup)); n++) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
