@@ -38,7 +38,7 @@ class DeephavenWaitsForLastRun(HeldJob):
         self.assertTrue(self.job(job)["spare_installer"])
 
         self.systemctl("restart", "--no-block", UNITS[0])
-        self.wait("the restarted unit follows the job", lambda: self.status(NEW[0]) == self.job(job)["text"] + "\n", 30)
+        self.wait("the restarted unit follows the job", lambda: self.status(NEW[0]) == self.shown()["text"] + "\n", 30)
         self.disarm()
         ended = self.ended()
         self.assertEqual((ended["state"], self.lab.installer_runs(), len(self.job_files("dh1"))), ("succeeded", 2, 1))
