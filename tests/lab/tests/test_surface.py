@@ -169,6 +169,8 @@ class OptionalFields(SurfaceCase):
         self.see_lost_quorum()
         self.lab.set_switch("dh1", ca="new")
         self.assert_suggests(self.run_job("renew", "--yes", "--first-phase"), "dhetcd renew --continue")
+        plan = json.loads(self.dhetcd("plan", "renew", "--continue", "--force", "--json=short").stdout)
+        self.seen.update(f"json {line}" for line in fields(plan["hazard_commands"], "plan-renew.hazard_commands"))
         self.assert_is_kept("json-optional")
 
     def see_failed_installation(self) -> None:
