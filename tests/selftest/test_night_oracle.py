@@ -58,3 +58,10 @@ class NightOracle(unittest.TestCase):
         night.check_mail(self.lab, account, f"Subject: dh1: Deephaven is down\n\n{WARNING}")
         self.assertRaisesRegex(LabError, "subject", night.check_mail, self.lab, account,
                                f"Subject: dh1: Job 1 was rolled back\n\n{WARNING}")
+
+    def test_only_the_two_lists_may_share_a_step(self):
+        step = "  2. Run the installer\n"
+        next_steps, give_up = f"Next steps:\n{step}", f"To give up the addition instead:\n{step}"
+        self.assertFalse(night.repeats_a_line(next_steps + give_up))
+        for body in (next_steps + step + give_up, next_steps + give_up + step, next_steps + give_up + give_up):
+            self.assertTrue(night.repeats_a_line(body), body)

@@ -145,6 +145,17 @@ def check_first_lines(lab: "Lab", account: Account, text: str, what: str) -> Non
             raise LabError(f"the next steps of {what} lack the command '{command}': {text}")
 
 
+def repeats_a_line(body: str) -> bool:
+    """The steps to give up are an alternative to the next steps, so the same step may be in both lists."""
+    give_up = re.search(r"(?m)^To give up .*:\n(?: +\d+\. .*\n?)+", body)
+    parts = (body.replace(give_up[0], "", 1), give_up[0]) if give_up else (body,)
+    for part in parts:
+        lines = [line.strip() for line in part.splitlines() if line.strip()]
+        if len(lines) != len(set(lines)):
+            return True
+    return False
+
+
 def check_mail(lab: "Lab", account: Account, mail: str) -> None:
     subject, body = subject_of(mail), mail.partition("\n\n")[2]
     if account.state == "unknown" and lab.installer_runs() > 0 and not subject.startswith("Deephaven"):
@@ -155,7 +166,7 @@ def check_mail(lab: "Lab", account: Account, mail: str) -> None:
         raise LabError(f"the mail's subject warns although no process is missing: {subject}")
 
     lines = [line.strip() for line in body.strip().splitlines()]
-    if len(lines) > MAIL_LINES or len([line for line in lines if line]) != len(set(lines) - {""}):
+    if len(lines) > MAIL_LINES or repeats_a_line(body):
         raise LabError(f"the mail has more than {MAIL_LINES} lines, or repeats one: {body}")
     if account.cause not in "\n".join(lines[:CAUSE_LINES]):
         raise LabError(f"the first {CAUSE_LINES} lines of the mail lack '{account.cause}': {body}")
