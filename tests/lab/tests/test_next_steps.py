@@ -115,10 +115,10 @@ class FailedAddition(StepsCase):
         self.follow(job, voters=3)
 
     def test_in_the_first_run(self):
-        job = self.fail_in("dh1", "master_install", "half-fail")
+        job = self.fail_in("dh1", "master_install", "half-fail", expect=FAILED)
         self.assertIn("unfinished_installation", job)
         self.give_up(job)
-        self.follow(self.fail_in("dh1", "master_install", "half-fail"), voters=3)
+        self.follow(self.fail_in("dh1", "master_install", "half-fail", expect=FAILED), voters=3)
 
     def test_in_the_last_run_then_rolled_back(self):
         self.lab.make_ready()
