@@ -18,7 +18,8 @@ COMMITS = {"0.1.0": "ff6524c688e3131dd29df27d841dc885d393d9fb", "1.0.0": "5e1b5c
            "1.5.0": "5dd914a25b465c110831a96ed0aa39a8d27e85ac", "1.6.0": "be019cb38f441c54e0420f088c46bdeebc5c6c24",
            "1.7.0": "f0b4881d63a1a278437ad6881904ec86e8051518", "1.8.0": "75bbd68dac2b0d3ad61492915e6cba893c7e9bf9",
            "1.9.0": "5ef9695346497e04675c80941689d1b03a116553", "1.10.0": "98f54d6a80f87eef160d3cdca2931cee5b5631dc",
-           "1.11.0": "59b50f1cfe8926256d873f356472ff98c433ad57", "2.0.0": "3c02bfe30db99a702cc4f47563acf4a58a4c0cd2"}
+           "1.11.0": "59b50f1cfe8926256d873f356472ff98c433ad57", "2.0.0": "3c02bfe30db99a702cc4f47563acf4a58a4c0cd2",
+           "2.1.0": "f6e173f2134ec05a1abfec2ff449fcf387e72e7d"}
 WITHOUT_FAILPOINTS = ("0.1.0", "1.0.0")  # later releases are built with them, so that a test can leave their jobs open
 BUILD_SECONDS = 1200
 NOT_PACKAGED = ("tests/", "HACKING.md")

@@ -114,6 +114,9 @@ class OldData(AnswersCase):
     def test_2_0_0(self):
         self.check("2.0.0")
 
+    def test_2_1_0(self):
+        self.check("2.1.0")
+
 
 if __name__ == "__main__":
     unittest.main()
