@@ -361,6 +361,11 @@ class Lab:
     def dh_monit(self, host, *args: str, check: bool = True):
         return self.exec(host, [deephaven.DH_MONIT, *args], check=check, timeout=90)
 
+    def wait_monit_idle(self, *hosts: str) -> None:
+        """Waits until monit on these hosts has carried out the actions that it has queued."""
+        wait_until(f"monit on {', '.join(hosts)} has nothing left to do",
+                   lambda: not any("pending" in self.dh_monit(host, "summary").stdout for host in hosts), 120)
+
     def calls(self) -> list[deephaven.Call]:
         """Each run of master_install.sh, and each action of dh_monit, on all hosts, the oldest first."""
         return sorted((call for h in self.hosts for call in deephaven.calls(h)), key=lambda call: call.time)

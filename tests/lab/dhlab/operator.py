@@ -14,7 +14,6 @@ from . import terminal
 from .cluster import PACKAGE
 from .errors import LabError
 from .host import Host
-from .run import wait_until
 
 if typing.TYPE_CHECKING:
     from .lab import Lab
@@ -134,8 +133,7 @@ class Operator:
         """monit only queues a restart, and the second phase of a renewal is refused while an old process runs."""
         names = {self.lab.host(step.get("host") or host).name for step in steps
                  if "dh_monit restart" in (step["command"] or "")}
-        wait_until("monit has restarted the processes",
-                   lambda: not any("pending" in self.lab.dh_monit(name, "summary").stdout for name in names), 120)
+        self.lab.wait_monit_idle(*sorted(names))
 
     def read(self, answer: Answer, value: typing.Any) -> None:
         records = [r for r in (value if isinstance(value, list) else [value]) if isinstance(r, dict)]

@@ -69,11 +69,7 @@ class StepsCase(ProcessesCase):
                 self.lab.fix(host.name)
 
     def assert_deephaven_works(self):
-        def settled():
-            running = [host.name for host in self.lab.hosts if host.name not in self.off]
-            return not any("pending" in self.lab.dh_monit(host, "summary").stdout for host in running)
-
-        self.wait("monit has nothing left to do", settled, 120)
+        self.lab.wait_monit_idle(*(host.name for host in self.lab.hosts if host.name not in self.off))
         wanted = {one for one in night.daemons(self.lab) if one.host not in self.off}
         self.assertEqual(night.not_up(self.lab, wanted, night.START_SECONDS), set())
         self.assertEqual(self.cut_off(), set())

@@ -77,8 +77,7 @@ class ProcessesCase(NightCase):
             self.typed(command, host)
             self.wait(f"the processes on {host} have restarted",
                       lambda old=old: all(self.pids_of_clients().get(one, pid) != pid for one, pid in old.items()))
-            self.wait(f"monit on {host} has nothing left to do",
-                      lambda host=host: "pending" not in self.lab.dh_monit(host, "summary").stdout)
+            self.lab.wait_monit_idle(host)
 
     def restart_as_advised(self, job: dict) -> None:
         """Restarts the processes on the hosts that dhetcd can check."""
