@@ -51,6 +51,8 @@ def deploy(lab, host, member, package):
         for action in (["unpackage-server", str(host.number)], ["unpackage-client"]):
             host.exec(["env", "-C", at, packager, "etcd", *action])
         shutil.rmtree(host.path(at))
+        if lab.switches["root_client"] == "first" and host.number > 1:
+            shutil.rmtree(host.path(CLIENT))
         cnf = cluster_cnf([h for h in lab.hosts if h.number <= lab.members_at_start], True)
         host.write("/etc/sysconfig/deephaven/cluster.cnf", cnf)
     elif lab.has_deephaven(host) and (lab.site or lab.switches.get("root_client") == "all"):

@@ -9,7 +9,7 @@ import sys
 import time
 
 from . import cgroup, clients, cluster, compile as compiler, deephaven, etcd, fingerprint, paths, preconditions, \
-    provision, rootfs, services, switches as sw, vendor_site, vm_disk
+    provision, rootfs, script_owner, services, switches as sw, vendor_site, vm_disk
 from .errors import LabError
 from .host import Host
 from .net import Network, address
@@ -122,6 +122,8 @@ class Lab:
         if self.site:
             vendor_site.build(self)
             self.mark("site")
+        if self.switches["script_owner"] != "root":
+            self.all(lambda h: script_owner.apply(h, self.switches["script_owner"]))
         if self.switches["monit"] == "unit":
             self.all(lambda h: deephaven.start(self, h) if self.has_deephaven(h) else None)
             self.wait_processes()
@@ -301,6 +303,9 @@ class Lab:
             raise LabError("the switch monit cannot be changed in a lab that is up", hint="lab up --switch monit=unit")
         sw.checked({k: v for k, v in changes.items() if v is not None})
         self.edit_conf(host, changes)
+        if "script_owner" in changes:
+            for at in self.hosts if host is None else [self.host(host)]:
+                script_owner.apply(at, changes["script_owner"] or "root")
         if self.site and "installer" in changes and (host is None or self.host(host) is self.installer_host()):
             vendor_site.choose_version(self, changes["installer"])
 

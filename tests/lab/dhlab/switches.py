@@ -20,8 +20,12 @@ SWITCHES = {
     "latest": (("relative", "absolute"), "relative", "kind of the link /etc/etcd/dh/latest"),
     "client_auth": (("password", "cert"), "password", "clients log in with passwords or with "
                                                       "certificates"),
-    "root_client": (("members", "all", "none"), "members", "hosts that get the root client's "
-                                                           "folder"),
+    "root_client": (("members", "all", "none", "first"), "members",
+                    "hosts that get the root client; with first, the installer leaves it only on the first server"),
+    "script_owner": (("root", "admin", "admin-untrusted"), "root",
+                     "owner of /usr/illumon; with admin, dhetcd has already been told to trust that user"),
+    "packager": (("plain", "elaborate"), "plain", "config_packager.sh only unpacks, or also makes backups and unpacks "
+                                                  "every member's config-N.yaml"),
     "generator_state": (("new", "existing"), "new", "initial-cluster-state that the generator "
                                                     "writes"),
     "data_dir": (("parent", "full", "none", "wrong-owner"), "parent",
@@ -36,6 +40,8 @@ SWITCHES = {
     "monit": (("none", "unit"), "none", "Debian's monit supervises stand-ins of Deephaven's processes; only with `up`"),
     "installer": (("keeps", "stops", "upgrades"), "keeps", "master_install.sh leaves the processes alone, stops them "
                                                            "until its successful end, or also brings another version"),
+    "installer_clients": (("keeps", "rewrites"), "keeps", "master_install.sh leaves unchanged client files alone, or "
+                                                          "writes them again in each run"),
     "installer_takes": (("seconds", "minutes"), "seconds", "how long master_install.sh works on the servers after it "
                                                            "has stopped Deephaven"),
 }
