@@ -10,9 +10,16 @@ The _generator_, _config_generator.sh_, creates the _configuration package_, _dh
 _config_packager.sh_, unpacks it. Both run on copies of _/etc/etcd/dh_ and _/etc/sysconfig/deephaven/etcd_. The job
 checks the result, and then replaces each changed file, so that a member can restart safely at any time.
 
-A script can also write to _/var/log/deephaven_, the sudo logs, _/run/lock_ and a private _/tmp_.
-_enable_dh_etcd_systemd.sh_ works on the real unit files and _/etc/etcd/dh_. Any other write needs *WritePaths=*; see
-*dhetcd.conf*(5). Scripts get the variables DH\_\*\_USER and DH\_\*\_GROUP from _dh_users_.
+The scripts run in a sandbox, in which all other files are read-only, except for these:
+
+- _/etc/etcd_. A rollback restores it.
+- _/etc/sysconfig/deephaven/backups_. A script finds it empty, and what it saves there is discarded, because the job has
+  its own snapshots. To keep those files, list the directory in *WritePaths=*.
+- _/var/log/deephaven_, the sudo logs, _/run/lock_ and a private _/tmp_.
+- For _enable_dh_etcd_systemd.sh_, the real unit files and _/etc/etcd/dh_.
+
+Any other write needs *WritePaths=*; see *dhetcd.conf*(5). Scripts get the variables DH\_\*\_USER and DH\_\*\_GROUP
+from _dh_users_.
 
 The output of the scripts and the installer goes to the journal. dhetcd masks these secrets in it:
 

@@ -145,8 +145,10 @@ static int call_find_writable(const Call *c, char ***ret, Error **reterr) {
 
         add_data(&writable, config);
 
-        if (c->flags & METHOD_SCRIPTS)
+        if (c->flags & METHOD_SCRIPTS) {
+                add_write_paths(&writable, DH_ETCD_PARENT);
                 add_write_paths(&writable, config->script_write_paths);
+        }
 
         r = add_for_method(&writable, c, reterr);
         if (r < 0)

@@ -21,6 +21,7 @@
 #include "host/mount-drop-in.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
+#include "host/scripts/script-failure.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "own-data-directory.h"
@@ -57,11 +58,12 @@ static char *find_unreadable(const Call *c) {
 static int explain_failure(const Call *c, uint64_t begun, int error, const Error *why, Error **reterr) {
         _cleanup_free_ char *unreadable = find_unreadable(c);
         _cleanup_free_ Error *of_etcd = join_failure_text(begun);
+        const Error of_script = script_failure_without_guess(CAUSE(why, error));
 
         if (unreadable)
-                return fail(reterr, error, "%s; %s", unreadable, CAUSE(why, error));
+                return fail(reterr, error, "%s; %s", unreadable, &of_script);
         if (of_etcd)
-                return fail(reterr, error, "%s. %s", CAUSE(why, error), of_etcd);
+                return fail(reterr, error, "%s. %s", &of_script, of_etcd);
         return fail_with(reterr, error, why);
 }
 

@@ -269,6 +269,23 @@ int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char
         return snapshot_copy(*ret_snapshot, copies, reterr);
 }
 
+/* Most scripts change nothing here. Their snapshots would only be further copies of etcd's private keys. */
+static int remove_if_unchanged(const char *snapshot, Error **reterr) {
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, snapshot);
+        char before[DIGEST_HEX_SIZE], after[DIGEST_HEX_SIZE];
+        int r;
+
+        if (snapshot_describe(snapshot, before, NULL, NULL) < 0 || snapshot_describe(made, after, NULL, NULL) < 0 ||
+            !streq(before, after))
+                return 0;
+
+        r = snapshot_remove(made, reterr);
+        if (r < 0)
+                return r;
+
+        return snapshot_remove(snapshot, reterr);
+}
+
 int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, Error **reterr) {
         _cleanup_strv_ char **kept = NULL;
         int r;
@@ -282,5 +299,5 @@ int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, E
         if (r < 0)
                 return r;
 
-        return 0;
+        return remove_if_unchanged(snapshot, reterr);
 }

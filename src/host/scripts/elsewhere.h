@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a script changes outside etcd's configuration: the paths of WritePaths=, and what the script that enables
- * dh-etcd may write. These paths have a snapshot of their own beside the step's, and are undone with it. A script
- * gets copies of the folders, unless systemd must see what it writes. Where it writes in place, the paths are compared
- * just before and after its run. A difference may be another program's, so the undo keeps each file that it
+/* What a script changes outside etcd's configuration: /etc/etcd, the paths of WritePaths=, and what the script that
+ * enables dh-etcd may write. These paths have a snapshot of their own beside the step's, and are undone with it. A
+ * script gets copies of the folders, unless systemd must see what it writes. Where it writes in place, the paths are
+ * compared just before and after its run. A difference may be another program's, so the undo keeps each file that it
  * displaces. */
 
 #include "basic/config.h"

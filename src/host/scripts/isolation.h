@@ -7,12 +7,8 @@
 
 #include "basic/error.h"
 
-/* Tells the main process of the script's unit to isolate it. The value lists the files and missing paths that the
- * script may write, separated by colons. */
+/* Tells the main process of the script's unit to isolate it. */
 #define ISOLATION_VARIABLE "DHETCD_ISOLATED"
 
 /* Returns 0 in an isolated child. The calling process only returns an error; otherwise it exits as the child does. */
 int isolation_enter(Error **reterr) _must_check_;
-
-/* Copies the upper levels of a folder's tree to the same path below `copies`, without any file. */
-int isolation_copy_folders(const char *folder, const char *copies, Error **reterr) _must_check_;

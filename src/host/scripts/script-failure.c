@@ -10,14 +10,18 @@
 #include "basic/string-util.h"
 #include "deephaven/installer-output.h"
 #include "dialog.h"
+#include "script-cause.h"
 #include "systemd/unit-failure.h"
 
-#define READ_ONLY "Read-only file system"
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
 #define DROP_IN_FOLDER "/etc/dhetcd/dhetcd.conf.d"
 #define UNIT_DROP_INS "/etc/systemd/system/dhetcd-exec-.service.d"
 #define ON_EVERY_NODE "Every node needs this change. Run"
 #define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
+#define HINT_SANDBOX                                                                                                   \
+        "Scripts run in a sandbox in which most files are read-only. If this one works in a root shell, add the "      \
+        "paths "                                                                                                       \
+        "that it writes as WritePaths= " IN_SETTINGS
 #define LINES_MAX 50U
 
 char **script_read_last_lines(int fd) {
@@ -41,6 +45,13 @@ char **script_read_last_lines(int fd) {
 static const char *last_line_with(char *const *lines, const char *words) {
         for (size_t i = strv_length(lines); i > 0; i--)
                 if (strstr(lines[i - 1], words))
+                        return lines[i - 1];
+        return NULL;
+}
+
+static const char *last_forbidden_write(char *const *lines) {
+        for (size_t i = strv_length(lines); i > 0; i--)
+                if (script_line_reports_read_only(lines[i - 1]))
                         return lines[i - 1];
         return NULL;
 }
@@ -145,7 +156,7 @@ static bool tunes_the_kernel(char *const *lines, const char *complaint) {
 
 /* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
 static Error *advise_on_output(const Config *config, char *const *lines, const char *result) {
-        const char *complaint = last_line_with(lines, READ_ONLY);
+        const char *complaint = last_forbidden_write(lines);
 
         if (tunes_the_kernel(lines, complaint))
                 return advise_on_kernel();
@@ -170,6 +181,7 @@ static Error *advise_on_output(const Config *config, char *const *lines, const c
 int script_explain_failure(const Call *c, const Config *config, const char *script, char *const *lines,
                            const char *result, int status, Error **reterr) {
         _cleanup_free_ Error *advice = NULL;
+        const char *killed = unit_kill_cause(result, status == SIGKILL);
 
         if (status == SCRIPT_EXIT_NAMESPACE)
                 return fail(reterr, -EREMOTEIO,
@@ -178,8 +190,16 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
                             advise("To log more detail at the next attempt, run", "systemd-analyze log-level debug"));
 
         advice = advise_on_output(config, lines, result);
-        result = unit_kill_cause(result, status == SIGKILL) ?: result;
-        return fail(reterr, -EREMOTEIO, "the script %s failed (%s, status %d)%s%s", script, result, status,
+        return fail(reterr, -EREMOTEIO, "the script %s failed (%s, status %d)%s%s", script, killed ?: result, status,
                     advice && advice->n_reasons > 0 ? ". " : "", advice,
-                    advise("To read the script's output, run", "journalctl DHETCD_JOB=%s", c->job));
+                    advise("To read the script's output, run", "journalctl DHETCD_JOB=%s", c->job),
+                    advice || killed ? NULL : advise_text(HINT_SANDBOX));
+}
+
+Error script_failure_without_guess(const Error *failure) {
+        Error copy = *failure;
+
+        if (copy.n_hints > 0 && streq(copy.hints[copy.n_hints - 1].text, HINT_SANDBOX))
+                copy.n_hints--;
+        return copy;
 }

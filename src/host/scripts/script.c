@@ -13,6 +13,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "covers.h"
 #include "deephaven/login-environment.h"
 #include "deephaven/package.h"
 #include "deephaven/vendor-scripts.h"
@@ -42,6 +43,10 @@
 
 static const char *program_of(const Script *s) {
         return basename(s->argv[0]);
+}
+
+static bool is_isolated(const Script *s) {
+        return s->stage && s->stage->isolated;
 }
 
 /* ---- the guard ---- */
@@ -124,6 +129,20 @@ static void data_folders_make(void) {
         }
 }
 
+static int complete_sandbox(Error **reterr) {
+        int r;
+
+        r = covers_mount_write_paths(reterr);
+        if (r < 0)
+                return r;
+
+        r = covers_mount_backups(reterr);
+        if (r < 0)
+                return r;
+
+        return getenv(ISOLATION_VARIABLE) ? isolation_enter(reterr) : 0;
+}
+
 int script_exec(const char *live_device, char *const *argv) {
         _cleanup_free_ char *device = data_root_device();
         _cleanup_free_ Error *why = NULL;
@@ -140,12 +159,10 @@ int script_exec(const char *live_device, char *const *argv) {
                 return EXIT_EXEC;
         }
 
-        if (getenv(ISOLATION_VARIABLE)) {
-                r = isolation_enter(&why);
-                if (r < 0) {
-                        fprintf(stderr, "%s\n", error_text(why, r));
-                        return SCRIPT_EXIT_NAMESPACE;
-                }
+        r = complete_sandbox(&why);
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return SCRIPT_EXIT_NAMESPACE;
         }
 
         data_folders_make();
@@ -191,11 +208,11 @@ typedef struct Surroundings {
         char *folder_copies, *folder_snapshot;
         char **writable, **hidden;
         char **sudo_logs;
-        char *isolation; /* the assignment of ISOLATION_VARIABLE; NULL: the script is not isolated */
+        char *covered; /* the assignment of COVERED_VARIABLE, or NULL */
 } Surroundings;
 
 static void surroundings_done(Surroundings *around) {
-        free(around->isolation);
+        free(around->covered);
         free(around->work);
         free(around->copies);
         strv_free(around->copied);
@@ -248,12 +265,13 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .working_directory = working_directory(),
                 /* The environment is that of an operator's root shell, after "source dh_users". */
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", SCRIPT_TERMINAL,
-                                                      around->isolation ?: folders, NULL },
+                                                      is_isolated(s) ? ISOLATION_VARIABLE "=1" : folders,
+                                                      around->covered, NULL },
                 .input = input.path,
                 .output = output,
                 .writable = around->writable,
                 .hidden = around->hidden,
-                .private_network = around->isolation != NULL,
+                .private_network = is_isolated(s),
                 .binds = binds,
                 .emptied = DH_ETCD_DATA_ROOT,
                 .log = { .identifier = program_of(s), .job = c->job, .step = c->step, .host = c->address },
@@ -304,6 +322,12 @@ static int make_more_copies(const Config *config, Surroundings *around, Error **
         return copy_once(around->copied, around->copies, reterr);
 }
 
+static bool has_copy_in_stage(const Script *s, const char *path) {
+        _cleanup_free_ char *real = realpath(path, NULL);
+
+        return s->stage && strv_covers(s->stage->roots, real ?: path);
+}
+
 static int find_writable(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
         _cleanup_strv_ char **paths = NULL;
         int r;
@@ -316,13 +340,18 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         }
 
         STRV_FOREACH (path, paths) {
-                if (s->stage && strv_covers(s->stage->roots, *path))
+                if (has_copy_in_stage(s, *path))
                         continue;
 
                 r = elsewhere_add(&around->elsewhere, *path, config, reterr);
                 if (r < 0)
                         return r;
         }
+
+        /* Scripts commonly set the mode of /etc/etcd, or keep files there. Unlike a path that the operator has
+         * listed, it is silently left out if it is unsuitable, for example because it contains etcd's data. */
+        if (!has_copy_in_stage(s, DH_ETCD_PARENT))
+                (void) (elsewhere_add(&around->elsewhere, DH_ETCD_PARENT, config, NULL) < 0);
 
         strv_append(&around->writable, "-" LOGS);
         strv_append(&around->writable, "-" LOCKS);
@@ -379,7 +408,7 @@ static void allow_sudo_logs(Surroundings *around) {
         }
 }
 
-/* Folders are copied here. isolation_enter() provides for files, and for paths that do not exist. */
+/* Folders are copied here. covers_mount_write_paths() provides for files, and for paths that do not exist. */
 static int copy_write_paths(Surroundings *around, char *const *paths, Error **reterr) {
         _cleanup_strv_ char **others = NULL;
         _cleanup_free_ char *list = NULL;
@@ -388,7 +417,7 @@ static int copy_write_paths(Surroundings *around, char *const *paths, Error **re
                 strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path);
 
         list = strv_join(others, ":");
-        around->isolation = format(ISOLATION_VARIABLE "=%s", list);
+        around->covered = format(COVERED_VARIABLE "=%s", list);
         around->folder_copies = format("%s/.write-paths", around->copies);
 
         return copy_once(around->folders, around->folder_copies, reterr);
@@ -410,7 +439,7 @@ static int copy_log_folders(Surroundings *around, Error **reterr) {
                         continue;
                 strv_append(&around->copied, real);
 
-                r = isolation_copy_folders(real, copies, reterr);
+                r = covers_copy_folders(real, copies, reterr);
                 if (r < 0)
                         return r;
         }
@@ -453,7 +482,7 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
         if (r < 0)
                 return r;
 
-        if (s->stage && s->stage->isolated)
+        if (is_isolated(s))
                 return prepare_isolated(s, config, around, reterr);
 
         r = find_writable(s, config, around, reterr);

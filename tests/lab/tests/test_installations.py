@@ -246,7 +246,7 @@ class Sandbox(InstallationCase):
 
     def test_a_script_fails_without_a_word(self):
         self.everywhere(sites.PACKAGER_FAILS_WITHOUT_A_WORD)
-        self.assertNotIn("WritePaths=", self.add(address(2), expect=ROLLED_BACK))  # the runbook has that guess
+        self.assertRegex(self.add(address(2), expect=ROLLED_BACK), r"(?s)in\s+a\s+sandbox.*WritePaths=")
         self.allow_writes("/var/opt/site")
         self.works("true")
 

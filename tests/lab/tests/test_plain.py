@@ -44,7 +44,7 @@ class Failures(PlainCase):
     def test_a_script_fails(self):
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
         self.addCleanup(self.lab.fix, "dh3")
-        self.assertNotIn("WritePaths", self.add(address(2), address(3), expect=ROLLED_BACK))
+        self.add(address(2), address(3), expect=ROLLED_BACK)
         said = self.on_terminal(f"dhetcd watch {self.newest_job()['job']}")
         self.assertRegex(unwrap(said), r"Cause: .*status 3\)\n +\| .*broken for a test\n +Afterwards: ")
         self.assertLessEqual(max(map(len, said[said.index("Cause:"):].splitlines())), 80, said)

@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import REFUSED, SUCCEEDED, address
+from support import REFUSED, ROLLED_BACK, SUCCEEDED, address
 from test_installations import InstallationCase
 
 NEEDS_ACCOUNTS = r"""
@@ -20,6 +20,47 @@ ADMIN_OWNS_LATEST = r"""
 before $PACKAGER '^    case $(switch data_dir' 'chown -h irisadmin: "$ETC_DH/latest"'
 [ ! -L /etc/etcd/dh/latest ] || chown -h irisadmin: /etc/etcd/dh/latest
 """
+
+# dh1 has the directory for backups and dh2 lacks it. All three scripts write to it, and to /etc/etcd.
+USUAL_WRITES = r"""
+[ ! -e /etc/etcd/dh/latest ] || install -D /dev/null /etc/sysconfig/deephaven/backups/earlier
+mkdir -p /etc/sysconfig/deephaven/etcd /etc/etcd/dh
+chmod 711 /etc/etcd
+for script in $GENERATOR $PACKAGER $ENABLE; do
+    before $script '^write_elsewhere' 'mkdir -p /etc/sysconfig/deephaven/backups
+[ -z "$(ls /etc/sysconfig/deephaven/backups)" ]; date >/etc/sysconfig/deephaven/backups/saved
+chmod 755 /etc/etcd; echo "${0##*/}" >>/etc/etcd/history'
+done
+"""
+WRITTEN = "stat -c %a /etc/etcd; cat /etc/etcd/history 2>/dev/null || :; ls /etc/sysconfig/deephaven/backups || echo none"
+
+
+class UsualWrites(InstallationCase):
+    def test_they_need_no_setting(self):
+        def added():
+            self.assertEqual([text.split() for text in self.everywhere(WRITTEN)], [
+                ["755", "config_generator.sh", "earlier"],
+                ["755", "config_packager.sh", "config_packager.sh", "enable_dh_etcd_systemd.sh", "none"]])
+
+        self.works(USUAL_WRITES, rehearse=True, added=added)
+        self.assertEqual(self.everywhere(WRITTEN), ["711\nearlier\n", "711\nnone\n"])
+
+    def test_elaborate_packager(self):
+        self.lab.set_switch(None, packager="elaborate", script_owner="admin")
+        self.works("", added=lambda: self.assertEqual(self.sh("dh2", "readlink /etc/etcd/dh/latest/config.yaml"),
+                                                      "config-2.yaml\n"))
+        done = self.dhetcd("renew", "--yes")
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+
+    def test_write_beside_the_backups_is_not_discarded(self):
+        self.everywhere("before $GENERATOR '^write_elsewhere' 'install -d /etc/sysconfig/deephaven/reports'")
+        self.assertIn("could not write /etc/sysconfig/deephaven/reports", self.add(address(2), expect=ROLLED_BACK))
+
+    def test_link_in_place_of_the_backups_is_not_followed(self):
+        self.everywhere("""before $GENERATOR '^write_elsewhere' 'date >/etc/sysconfig/deephaven/backups/saved'""")
+        self.sh("dh1", "ln -s /usr/bin /etc/sysconfig/deephaven/backups")
+        self.add(address(2))
+        self.sh("dh1", "test ! -e /usr/bin/saved; test -L /etc/sysconfig/deephaven/backups")
 
 
 class ScriptSurroundings(InstallationCase):

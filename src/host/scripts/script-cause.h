@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Recognizes the messages with which a shell or a common tool reports that the sandbox has stopped a script. */
+
+#include <stdbool.h>
+
+/* Returns whether the line reports a write to a read-only file system. */
+bool script_line_reports_read_only(const char *line);
