@@ -73,6 +73,17 @@ bool judge_refuses_only_for(const Work *w, const View *v, Moment moment, const c
         return found;
 }
 
+bool judge_refusals_are_isolated(const Work *w, const View *v, Moment moment) {
+        _cleanup_(findings_done) Findings findings = {};
+
+        checks_run(v, moment, w->roster.baseline, &findings);
+
+        for (const Finding *f = findings.first; f; f = f->next)
+                if (finding_refuses(f, moment) && !finding_is_isolated(f))
+                        return false;
+        return true;
+}
+
 int judge(Work *w, const View *v, Moment moment, Error **reterr) {
         const json_t *baseline = sets_baseline(moment) ? NULL : w->roster.baseline;
         _cleanup_(findings_done) Findings findings = {};

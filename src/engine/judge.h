@@ -21,3 +21,6 @@ int judge(Work *w, const View *v, Moment moment, Error **reterr) _must_check_;
 
 /* Returns whether all findings that stop the job are of that check. */
 bool judge_refuses_only_for(const Work *w, const View *v, Moment moment, const char *id);
+
+/* Returns whether further checks make sense in spite of the findings that refuse the job; see finding_is_isolated(). */
+bool judge_refusals_are_isolated(const Work *w, const View *v, Moment moment);

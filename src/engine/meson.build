@@ -2,6 +2,7 @@
 # A job: its roster, the steps that all kinds share, and recovery. librt has the timers before glibc 2.34.
 engine_sources = files(
   'aftermath.c',
+  'deferred-refusal.c',
   'etcd-access.c',
   'forecast.c',
   'gather.c',

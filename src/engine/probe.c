@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "deephaven/cnf/cnf-changes.h"
+#include "deferred-refusal.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "forecast.h"
@@ -117,7 +118,7 @@ static int answer_cluster(Work *w, bool members_only, json_t **ret, Error **rete
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
 static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, Error **reterr) {
-        int r = preview_job(w, reterr);
+        int r = work_collect_refusals(w, preview_job, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
                 (void) (cluster_status(w, /* members_only= */ true, cluster, NULL) < 0);

@@ -42,12 +42,13 @@ struct Work {
         Txn *transaction; /* NULL for a probe */
         struct Notes *notes;
         Revert revert;
-        char *taken_over_from; /* the job's host, where this is not it; NULL otherwise */
-        int cancel_fd;         /* readable: the operator wants it back; -1: too late */
-        int stop_fd;           /* the same, also after the point of no return; -1 in a recovery */
-        bool stopped;          /* see work_is_stopped() */
-        const char *given_up;  /* why the repetition of an interrupted job ends before its next step; static */
-        bool shows_plan;       /* the probe answers the bus method Plan, and is not part of the doctor */
+        char *taken_over_from;     /* the job's host, where this is not it; NULL otherwise */
+        int cancel_fd;             /* readable: the operator wants it back; -1: too late */
+        int stop_fd;               /* the same, also after the point of no return; -1 in a recovery */
+        bool stopped;              /* see work_is_stopped() */
+        const char *given_up;      /* why the repetition of an interrupted job ends before its next step; static */
+        bool shows_plan;           /* the probe answers the bus method Plan, and is not part of the doctor */
+        struct Deferred *deferred; /* see deferred-refusal.h; NULL unless the probe collects its obstacles */
 
         Reconnector *reconnector;     /* NULL for a probe */
         _Atomic bool waited_in_vain;  /* see work_stop_waiting() */

@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
+#include "engine/deferred-refusal.h"
 #include "site/member-query.h"
 #include "site/folder.h"
 #include "inspect/installation.h"
@@ -200,12 +201,12 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = installer_check_downgrade(w, &i, reterr);
+        r = work_defer_refusal(w, installer_check_downgrade(w, &i, reterr), reterr);
         if (r < 0)
                 return r;
 
         if (!w->request->kind->adds && !install_expects_setup_check(w)) {
-                r = cnf_check_before_run(w, &i, reterr);
+                r = work_defer_refusal(w, cnf_check_before_run(w, &i, reterr), reterr);
                 if (r < 0)
                         return r;
         }
@@ -219,7 +220,7 @@ int install_examine(Work *w, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                r = check_java(w, &i, reterr);
+                r = work_defer_refusal(w, check_java(w, &i, reterr), reterr);
                 if (r < 0)
                         return r;
         }
@@ -228,7 +229,7 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = report_pending_changes(w, &i, missing, reterr);
+        r = work_defer_refusal(w, report_pending_changes(w, &i, missing, reterr), reterr);
         if (r < 0)
                 return r;
 
@@ -310,7 +311,7 @@ int install_examine_cluster(Work *w, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                r = install_examine(w, reterr);
+                r = work_defer_refusal(w, install_examine(w, reterr), reterr);
                 if (r < 0)
                         return r;
         }

@@ -5,6 +5,7 @@
 #include "basic/fs.h"
 #include "deephaven/installation-host.h"
 #include "disk/own-address.h"
+#include "engine/deferred-refusal.h"
 #include "examination.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -136,13 +137,17 @@ static int check_approval_and_obstacles(Work *w, const DeephavenFacts *facts, si
 int install_examine_nodes(Work *w, Error **reterr) {
         bool is_real = w->transaction && !w->request->kind->rehearses;
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
+        bool uses_login;
         int r;
 
         /* The doctor examines schedules without the installer's login. */
         if (!w->transaction && !w->shows_plan)
                 return check_approval_and_obstacles(w, /* facts= */ NULL, 0, reterr);
 
-        r = ask_every_node(w, /* with_further= */ is_real || !w->request->options.no_ssh_check, &hosts, reterr);
+        /* The installer's login may be why a plan is refused already, and sshd penalizes repeated failures. */
+        uses_login = is_real || (!w->request->options.no_ssh_check && !work_is_refused(w));
+
+        r = ask_every_node(w, /* with_further= */ uses_login, &hosts, reterr);
         if (r < 0)
                 return r;
 

@@ -10,6 +10,7 @@
 #include "basic/names.h"
 #include "choose-hosts.h"
 #include "engine/cluster/data-check.h"
+#include "engine/deferred-refusal.h"
 #include "engine/forecast.h"
 #include "engine/history/exchange.h"
 #include "engine/history/view-history.h"
@@ -230,9 +231,16 @@ static int gather_hosts(Work *w, Examined *x, Error **reterr) {
 }
 
 int examine_refuse_early(Work *w, Examined *x, Error **reterr) {
+        Moment moment = w->plan->examination->moment;
+        int r;
+
         if (has_flag(w, EXAMINE_ALL_FINDINGS))
                 return 0;
-        return judge_refusals(w, &x->view, w->plan->examination->moment, reterr);
+
+        r = judge_refusals(w, &x->view, moment, reterr);
+        if (r < 0 && moment == MOMENT_PREFLIGHT && judge_refusals_are_isolated(w, &x->view, moment))
+                return work_defer_refusal(w, r, reterr);
+        return r;
 }
 
 /* These take the longest, so whatever else refuses the job does so first. */

@@ -153,6 +153,13 @@ bool finding_refuses(const Finding *f, Moment moment) {
         return effect == EFFECT_REFUSE || (effect == EFFECT_IF_NEW && !f->known);
 }
 
+bool finding_is_isolated(const Finding *f) {
+        char *const ids[] = { "clock",         "data-covered",  "database-full", "proxy",           "room-for-backup",
+                              "room-for-data", "start-blocked", "unit-masked",   "version-too-old", NULL };
+
+        return strv_contains(ids, f->check->id) || streq(f->subject, SUBJECT_SCRIPT_OWNER);
+}
+
 static const char *command_of(const Finding *f) {
         return error_first_cause(f->command, 0);
 }

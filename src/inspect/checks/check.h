@@ -80,6 +80,12 @@ void baseline_excuse(json_t *baseline, const char *id, const char *host);
 
 /* Returns whether the finding stops a job at that moment. */
 bool finding_refuses(const Finding *f, Moment moment);
+
+/* Returns whether the finding leaves the cluster and its hosts fit for further checks, so that it cannot be the cause
+ * of what those find. */
+bool finding_is_isolated(const Finding *f);
+#define SUBJECT_SCRIPT_OWNER "script-owner" /* of host-unfit */
+
 /* Returns the finding as a job reports it: host, cause and next command. Caller frees. */
 Error *finding_to_message(const Finding *f);
 

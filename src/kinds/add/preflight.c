@@ -12,6 +12,7 @@
 #include "basic/certificates.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "engine/deferred-refusal.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/notes.h"
@@ -117,7 +118,7 @@ int preflight_check_members(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return check_parity(w, reterr);
+        return work_defer_refusal(w, check_parity(w, reterr), reterr);
 }
 
 int preflight_check_hosts(Work *w, Examined *x, Error **reterr) {
@@ -165,7 +166,7 @@ int preflight_survey_again(Work *w, SurveyFlags flags, View *v) {
 static int note_nodes_without_etcd(Work *w, const View *v, Error **reterr) {
         _cleanup_strv_ char **nodes = NULL;
 
-        if (!w->shows_plan || !judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "etcd-missing"))
+        if (!w->shows_plan || work_is_refused(w) || !judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "etcd-missing"))
                 return 0;
 
         FOREACH_VIEW_HOST (h, v)
@@ -215,16 +216,17 @@ static int judge_addition(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = examine_judge(w, x, reterr);
+        r = work_defer_refusal(w, examine_judge(w, x, reterr), reterr);
         if (r < 0)
                 return r;
 
-        r = preflight_try_members(w, reterr);
+        r = work_defer_refusal(w, preflight_try_members(w, reterr), reterr);
         if (r < 0)
                 return r;
 
         /* The job that follows a plan has to pass preflight itself. */
-        return window_check(w, w->transaction ? "lock" : "preflight", reterr);
+        r = window_check(w, w->transaction ? "lock" : "preflight", reterr);
+        return work_defer_refusal(w, r, reterr);
 }
 
 /* A scheduled replacement was approved for one member, and not for a successor at the same address. */

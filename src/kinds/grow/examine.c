@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "site/member-query.h"
 #include "hooks/client-servers.h"
+#include "engine/deferred-refusal.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"
@@ -131,7 +132,7 @@ static int examine_installer(Work *w, Error **reterr) {
 static int grow_examine_apply(Work *w, Error **reterr) {
         int r;
 
-        r = examine_installer(w, reterr);
+        r = work_defer_refusal(w, examine_installer(w, reterr), reterr);
         if (r < 0)
                 return r;
 
@@ -145,7 +146,7 @@ static int grow_examine_apply(Work *w, Error **reterr) {
                                     "the nodes are already in the etcd cluster and in the installed cluster.cnf, so "
                                     "the installer was not run; nothing was changed");
 
-        r = install_examine_cluster(w, reterr);
+        r = work_defer_refusal(w, install_examine_cluster(w, reterr), reterr);
         if (r < 0)
                 return r;
 
