@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli.h"
+#include "deephaven/installer.h"
 #include "follow.h"
 #include "guidance/job-command.h"
 #include "protocol/job-kind.h"
@@ -100,4 +101,15 @@ void warn_of_volatile_journal(void) {
         say_note("dhetcd: warning: the journal of this host is not persistent, so a reboot erases the log of the "
                  "addition",
                  advise("The doctor shows the fix under journal-volatile", "dhetcd doctor"));
+}
+
+void warn_of_temporary_installer(void) {
+        const char *dir = args.options.installer_dir;
+
+        if (!dir || !installer_dir_is_temporary(dir))
+                return;
+
+        fflush(stdout);
+        say_note("dhetcd: warning: %s " INSTALLER_IS_TEMPORARY ". The scheduled job would then be refused", SHORT(dir),
+                 advise_text(INSTALLER_MOVE ", remove the schedule and create it again"));
 }

@@ -16,3 +16,6 @@ json_t *rehearsal_to_json(const JobEntry *rehearsal);
 
 /* Warns if a reboot would erase the journal of the addition that the operator is preparing. */
 void warn_of_volatile_journal(void);
+
+/* Warns if the installer directory of the request may be gone by the scheduled time. */
+void warn_of_temporary_installer(void);

@@ -3,8 +3,10 @@
 #include "installer.h"
 
 #include <limits.h>
+#include <linux/magic.h>
 #include <pwd.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/xattr.h>
 
@@ -497,4 +499,14 @@ int installer_check_dir(const char *dir, Error **reterr) {
         if (strstr(dir, "/../"))
                 return fail(reterr, -EINVAL, "%s must not contain \"..\"", dir);
         return installer_find(dir, &i, reterr);
+}
+
+bool installer_dir_is_temporary(const char *dir) {
+        char *const temporary[] = { "/tmp", "/var/tmp", "/run", "/dev/shm", NULL };
+        _cleanup_free_ char *real = realpath(dir, NULL);
+        struct statfs fs;
+
+        if (strv_covers(temporary, dir) || (real && strv_covers(temporary, real)))
+                return true;
+        return statfs(dir, &fs) >= 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC);
 }

@@ -35,6 +35,11 @@ char *installer_configured_dir(void);
 /* Checks a value for that setting. Fails as installer_find() does. */
 int installer_check_dir(const char *dir, Error **reterr) _must_check_;
 
+/* Returns whether the directory is in memory, or below one that systemd cleans, such as /tmp. */
+bool installer_dir_is_temporary(const char *dir);
+#define INSTALLER_IS_TEMPORARY "is in a temporary directory, which a reboot or systemd-tmpfiles may erase"
+#define INSTALLER_MOVE "Move the installer to a permanent directory, update DH_LOCAL_DIR in its cluster.cnf"
+
 /* Finds the jar, which is needed once cluster.cnf is edited, and checks that the owner may edit that file. */
 int installer_need_jar(Installer *i, Error **reterr) _must_check_;
 

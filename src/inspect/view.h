@@ -189,6 +189,8 @@ typedef struct View {
                 const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
                 const char *instead;   /* a usable directory of the installed version, or NULL */
                 bool denied;           /* root may not look at it, though its owner may */
+                const char *temporary; /* that folder, or the one of a schedule, if a reboot may erase it */
+                bool temporary_is_scheduled;
                 const char *cnf_fault; /* why the installer's next run would fail, or NULL */
                 SiteFacts site;        /* describes the directory that has this fault */
         } installer;

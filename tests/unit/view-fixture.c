@@ -238,6 +238,8 @@ void fixture_view(json_t *description, View *ret) {
                                  0);
         ret->installer.unusable = pool_take(&ret->pool, read_error(description, "installer_unusable"));
         ret->installer.denied = json_is_true(json_object_get(description, "installer_denied"));
+        ret->installer.temporary = json_get_string(description, "installer_temporary");
+        ret->installer.temporary_is_scheduled = json_is_true(json_object_get(description, "installer_scheduled"));
         ret->installer.cnf_fault = json_get_string(description, "installer_cnf");
         ret->installer.site.dir = "/installer";
         if (json_object_get(description, "further_node")) {

@@ -322,6 +322,7 @@ int verb_schedule(int argc, char **argv) {
                 return k;
 
         warn_of_volatile_journal();
+        warn_of_temporary_installer();
         return print_dates(nodes, dates, (size_t) n, window);
 }
 

@@ -3,6 +3,7 @@
 /* Whether Deephaven runs, and whether its installation is complete. A job's installer may be changing both. */
 
 #include "basic/advice.h"
+#include "deephaven/installer.h"
 #include "subjects.h"
 
 static const JobFacts *find_overdue_job(const ViewHost *h) {
@@ -90,6 +91,20 @@ void check_installer_dir(Examiner *e, const ViewHost *h) {
         f = finding_add(e, h->address, NULL, "Directory= in [install] cannot be used: %s", e->view->installer.unusable);
         finding_command(f, NULL, "dhetcd setup --installer-dir=%s", SHELL_QUOTED(e->view->installer.instead ?: "DIR"),
                         advise_text("with the directory of the current installer"));
+}
+
+/* This has a row for the warning, which is due once a schedule depends on the directory, and one for a note. */
+void check_installer_temporary(Examiner *e, const ViewHost *h) {
+        bool is_scheduled = e->view->installer.temporary_is_scheduled;
+        Finding *f;
+
+        if (!h->this_host || !e->view->installer.temporary || is_scheduled != streq(e->check->severity, "warning"))
+                return;
+
+        f = finding_add(e, h->address, "temporary", "%s " INSTALLER_IS_TEMPORARY, e->view->installer.temporary);
+        finding_command(f, NULL, "dhetcd setup --installer-dir=DIR",
+                        advise_text(INSTALLER_MOVE ", and name the new directory here%s",
+                                    is_scheduled ? ". Then remove the schedule and create it again" : ""));
 }
 
 void check_installer_dir_unknown(Examiner *e, const ViewHost *h) {

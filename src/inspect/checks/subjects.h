@@ -113,6 +113,7 @@ MemberCheck check_version_too_old;
 /* deephaven.c */
 ClusterCheck check_processes, check_processes_unknown;
 HostCheck check_installation, check_installer_dir, check_installer_dir_unknown, check_installer_cnf;
+HostCheck check_installer_temporary;
 
 /* running-clients.c */
 ClusterCheck check_clients_behind, check_clients_cut_off, check_clients_at_risk;
