@@ -33,6 +33,17 @@ dhetcd host that the command does not name. To switch to the keys of setup, name
 it. The members keep their own access to that host, so that they can stop its etcd if it returns. A rollback, a
 rescue or a restore revokes no key.
 
+## Scripts that root does not own
+
+Jobs run the Deephaven scripts as root, so anyone who can change those scripts gains root access. If a user other than
+root can do so on any host, setup names that user and asks whether you accept this. If you do, it sets
+*WritableByOthers=yes* on all its hosts, including those that have no Deephaven yet. *--yes* does not answer this
+question.
+
+If you decline, or if there is no terminal, setup makes its other changes and prints the command that you can run later.
+Until then, jobs that need the scripts are refused. To withdraw your trust, delete _90-script-owner.conf_ on every host,
+and run setup again. On hosts that you have set up manually, set *WritableByOthers=* in *dhetcd.conf*(5) instead.
+
 ## Copied settings
 
 A host keeps the settings in its own files. *IdentityFile=* and *KnownHostsFile=* are never copied, and other paths
@@ -54,6 +65,9 @@ and doctor timers if this host has them.
 *--nights*
 	Enable *dhetcd-backup.timer* and *dhetcd-doctor.timer* on every host.
 
+*--trust-script-owner*
+	Set *WritableByOthers=yes* on every host without asking. See "Scripts that root does not own".
+
 *--remove*
 	Remove the key of each _NODE_ from all hosts, and close its connections. Refused for a member.
 
@@ -64,7 +78,8 @@ and doctor timers if this host has them.
 # EXIT STATUS
 
 Setup exits with 0 if it is complete, even if the new nodes still lack Deephaven or etcd. It exits with 1 if a
-running member or a _NODE_ was not set up, or if the addition would be refused for another reason.
+running member or a _NODE_ was not set up, or if the addition would be refused for another reason. It does not check the
+addition while a new node lacks Deephaven.
 
 # FILES
 
@@ -74,8 +89,9 @@ _/etc/dhetcd/ssh/id_setup_
 _/var/lib/dhetcd-ssh/.ssh/authorized_keys_
 	One line for each other host, with the comment *dhetcd-setup:*_ADDRESS_.
 
-_/etc/dhetcd/dhetcd.conf.d/90-setup.conf_, _90-installer.conf_
-	The login, the copied settings and the installer directory. These files override _dhetcd.conf_.
+_/etc/dhetcd/dhetcd.conf.d/90-setup.conf_, _90-installer.conf_, _90-script-owner.conf_
+	The login and the copied settings, the installer directory, and *WritableByOthers=*. These files override
+	_dhetcd.conf_.
 
 # SEE ALSO
 

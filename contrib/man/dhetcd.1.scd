@@ -229,7 +229,7 @@ These options apply to *recover*.
 
 ## Options described on other pages
 
-*--package=*, *--mail=*, *--nights*
+*--package=*, *--mail=*, *--nights*, *--trust-script-owner*
 	For *setup*; see *dhetcd-setup*(1).
 
 *--installer-dir=*, *--no-ssh-check*, *--expect=*, *--all-roles*, *--file=*, *--role=*, *--host-key=*, *--dry-run*

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <fts.h>
 #include <libgen.h>
+#include <pwd.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -25,12 +26,19 @@ typedef struct Resolve {
         uid_t *guide; /* whose links are followed, too: one user's, who is noted here; NULL: nobody's */
 } Resolve;
 
+static int refuse_owner(const char *path, uid_t uid, Error **reterr) {
+        const struct passwd *user = getpwuid(uid);
+
+        if (user && text_is_utf8(user->pw_name))
+                return fail(reterr, -EPERM, "%s belongs to the user %s, not to root", path, user->pw_name);
+        return fail(reterr, -EPERM, "%s belongs to the user with the ID %u, not to root", path, (unsigned) uid);
+}
+
 /* The mask of an ACL stands where the group's bits do, so that no entry gives more than they say. In a directory with
  * the sticky bit nobody replaces what is root's. */
 static int check_owner(const char *path, const struct stat *st, Error **reterr) {
         if (st->st_uid != 0)
-                return fail(reterr, -EPERM, "%s belongs to the user with the ID %u, not to root", path,
-                            (unsigned) st->st_uid);
+                return refuse_owner(path, st->st_uid, reterr);
         if (!S_ISLNK(st->st_mode) && st->st_mode & (S_IWGRP | S_IWOTH) &&
             !(S_ISDIR(st->st_mode) && st->st_mode & S_ISVTX))
                 return fail(reterr, -EPERM, "%s is writable by users other than root", path);

@@ -54,7 +54,7 @@ typedef struct Args {
         bool dry_run;
         bool brief;                 /* show */
         const char *package, *mail; /* setup */
-        bool nights;
+        bool nights, trust_script_owner;
         const char *export; /* backup: the file, or "-" */
         bool verify, nightly;
         bool test_notification; /* doctor */

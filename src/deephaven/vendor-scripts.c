@@ -38,13 +38,14 @@ int vendor_scripts_check(Error **reterr) {
         if (r < 0 && r != -EPERM)
                 return fail(reterr, r, "the owners of the Deephaven scripts cannot be checked: %s", CAUSE(why, r));
         if (r < 0)
-                return fail(
-                        reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),
-                        advise_text("If you trust that user with root access, set WritableByOthers=yes in the section "
-                                    "[scripts] of /etc/dhetcd/dhetcd.conf on every member and every new node"),
-                        advise_text("Otherwise make that path and everything below %s, %s and %s writable only by root "
-                                    "(chown root:, chmod go-w). The installer may undo that, and an addition then "
-                                    "fails after Deephaven has been stopped",
-                                    DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR));
+                return fail(reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),
+                            advise_script_trust(/* member= */ NULL, /* nodes= */ NULL));
         return 0;
+}
+
+Advice *advise_script_trust(const char *member, char *const *nodes) {
+        _cleanup_free_ char *words = strv_join(nodes, " ");
+
+        return advise_on(member, "If you trust everyone who can change the scripts with root access, run",
+                         TRUST_SCRIPTS_COMMAND SHELL_TEXT SHELL_TEXT, *words ? " " : "", words);
 }

@@ -12,6 +12,12 @@ int vendor_scripts_check(Error **reterr) _must_check_;
 /* The same regardless of dhetcd.conf, and without a hint. */
 int vendor_scripts_check_owners(Error **reterr) _must_check_;
 
+#define TRUST_SCRIPTS_COMMAND "dhetcd setup --trust-script-owner"
+
+/* Suggests the command that accepts such scripts on all members and on the new `nodes`, which are addresses. `member`
+ * is the host on which to run it, or NULL for this host. */
+Advice *advise_script_trust(const char *member, char *const *nodes) _must_check_;
+
 /* For the scripts and the installer. tput(1) fails without colors, and RHEL's ncurses-base knows this terminal. */
 #define SCRIPT_TERMINAL "TERM=xterm"
 

@@ -5,6 +5,7 @@
 
 #include "basic/advice.h"
 #include "basic/time-of-day.h"
+#include "deephaven/vendor-scripts.h"
 #include "site/member-query.h"
 #include "site/cnf-status.h"
 #include "engine/hosts.h"
@@ -69,7 +70,8 @@ static void check_shutdowns(Obstacles *o) {
 /* ---- scripts that root does not own ---- */
 
 /* On a node that already has Deephaven, the installer may or may not change the owners. */
-static void check_new_node(Obstacles *o, const char *node, const HostFacts *facts, const char *member) {
+static void check_new_node(Obstacles *o, const char *node, const HostFacts *facts, const char *member,
+                           char *const *new_nodes) {
         if (!facts->scripts_lack_permission)
                 return;
 
@@ -77,23 +79,23 @@ static void check_new_node(Obstacles *o, const char *node, const HostFacts *fact
                         error_new("%s lacks WritableByOthers=yes, which the Deephaven scripts on %s need. If the "
                                   "installer gives them the same owners there, the addition fails after "
                                   "Deephaven has been stopped",
-                                  node, member,
-                                  advise_text("Set WritableByOthers=yes in the section [scripts] of "
-                                              "/etc/dhetcd/dhetcd.conf on every member and every new node. Do "
-                                              "not rely on chown, because the installer may undo it")));
+                                  node, member, advise_script_trust(member, new_nodes)));
 }
 
 static void check_script_owners(Obstacles *o) {
+        _cleanup_strv_ char **nodes = NULL;
         const Host *member = NULL;
 
         FOREACH_HOST (h, o->work, HOSTS_PRESENT)
-                if (host_is_member(h) && h->facts.scripts_need_permission)
+                if (host_is_member(h) && h->facts.scripts_need_permission && (!member || h->this_host))
                         member = h;
         if (!member || NOTES(o->work, install_notes).first_run_left_out)
                 return;
 
         FOREACH_HOST (h, o->work, HOSTS_NEW)
-                check_new_node(o, h->address, &h->facts, member->address);
+                strv_append(&nodes, h->address);
+        FOREACH_HOST (h, o->work, HOSTS_NEW)
+                check_new_node(o, h->address, &h->facts, member->address, nodes);
 }
 
 /* Queries a host only if it has just answered through dhetcd. sshd penalizes rejected logins, and would then turn the
@@ -130,7 +132,7 @@ static void check_script_owners_of(Obstacles *o, const ClusterStatus *cluster, c
                 _cleanup_(host_facts_done) HostFacts facts = {};
 
                 if (describe_if_set_up(o, *node, &facts))
-                        check_new_node(o, *node, &facts, member);
+                        check_new_node(o, *node, &facts, member, nodes);
         }
 }
 

@@ -31,6 +31,7 @@ DEFINE_RECORD(SetupRequest, setup_request,
         FIELD(mail),
         FIELD(installer_dir),
         FIELD(nights),
+        FIELD(trust_script_owner),
         FIELD(timers),
         FIELD(names));
 
@@ -64,5 +65,7 @@ DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(from),
         FIELD(host_keys),
         FIELD(has_deephaven),
+        FIELD(script_writer),
+        FIELD(trusts_script_owner),
         FIELD_LIST(refusals, setup_refusal),
         FIELD_RECORD(survey, setup_survey));

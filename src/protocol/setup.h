@@ -24,6 +24,7 @@
 #define SETUP_CHANGE_ACCEPT "authorize the keys of the other hosts for the user %s"
 #define SETUP_CHANGE_PIN "pin the host keys of the other hosts"
 #define SETUP_CHANGE_STORE "store %sthe settings in " CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
+#define SETUP_CHANGE_TRUST "allow jobs to run Deephaven scripts that other users can change (WritableByOthers=yes)"
 #define SETUP_CHANGE_MAIL "send notifications to %s"
 #define SETUP_CHANGE_ENABLE "enable %s"
 
@@ -62,8 +63,9 @@ typedef struct SetupRequest {
         const char *mail;
         const char *installer_dir; /* only for the host of the setup */
         bool nights;
-        char *const *timers; /* those of setup_timers that are enabled even without `nights` */
-        char *const *names;  /* of hosts, which the survey resolves */
+        bool trust_script_owner; /* sets WritableByOthers= */
+        char *const *timers;     /* those of setup_timers that are enabled even without `nights` */
+        char *const *names;      /* of hosts, which the survey resolves */
 } SetupRequest;
 DECLARE_RECORD(SetupRequest, setup_request);
 
@@ -98,7 +100,9 @@ typedef struct SetupAnswer {
         const char *key, *from;
         char *const *host_keys;
         bool has_deephaven;
-        SetupRefusal *refusals; /* the peers that could not be logged in to */
+        const char *script_writer; /* a sentence on who, other than root, can change the Deephaven scripts; or NULL */
+        bool trusts_script_owner;  /* WritableByOthers= is set, or will be copied to the host */
+        SetupRefusal *refusals;    /* the peers that could not be logged in to */
         size_t n_refusals;
         SetupSurvey *survey;
 } SetupAnswer;

@@ -15,6 +15,8 @@
 
 #define INSTALLER_DROPIN "90-installer.conf"
 #define INSTALLER_DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" INSTALLER_DROPIN
+#define SCRIPTS_DROPIN "90-script-owner.conf"
+#define SCRIPTS_DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SCRIPTS_DROPIN
 
 /* Returns 1 if the host is to log in with its new key from now on. */
 static int uses_new_key(Action *a, const char *dropin, Error **reterr) {
@@ -67,16 +69,11 @@ static int store_settings(Action *a, Error **reterr) {
 }
 
 static void warn_of_installer_dir(Action *a, const char *dir) {
-        static const char *const temporary[] = { "/tmp", "/var/tmp", "/run", "/dev/shm", NULL };
-        _cleanup_free_ char *real = realpath(dir, NULL);
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (strv_covers((char *const *) temporary, dir) || (real && strv_covers((char *const *) temporary, real)))
-                action_note(a,
-                            "%s is in a temporary directory, which systemd may clean. Move the installer to a "
-                            "permanent one, and run this command again",
-                            dir);
+        if (installer_dir_is_temporary(dir))
+                action_note(a, "%s " INSTALLER_IS_TEMPORARY ". " INSTALLER_MOVE ", and run this command again", dir);
 
         r = downgrade_check_dir(dir, &why);
         if (r < 0)
@@ -122,6 +119,34 @@ static int store_installer_dir(Action *a, Error **reterr) {
                 return r;
 
         log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){}, "dhetcd setup has written " INSTALLER_DROPIN_PATH);
+        return 0;
+}
+
+static int store_script_trust(Action *a, Error **reterr) {
+        static const char text[] = "# Written by \"dhetcd setup\", which was told to trust the owner of the Deephaven "
+                                   "scripts.\n[scripts]\nWritableByOthers=yes\n";
+        _cleanup_(config_freep) Config *future = NULL;
+        int r;
+
+        if (!a->request.trust_script_owner || a->future->scripts_writable_by_others)
+                return 0;
+
+        r = config_load_with(NULL, SCRIPTS_DROPIN, text, &future, reterr);
+        if (r < 0)
+                return r;
+        if (!future->scripts_writable_by_others)
+                return fail(reterr, -EINVAL, "a later drop-in would override WritableByOthers= in " SCRIPTS_DROPIN_PATH,
+                            advise("To find that file, run", "dhetcd config"));
+
+        if (!action_change(a, SETUP_CHANGE_TRUST))
+                return 0;
+
+        r = store_text(SCRIPTS_DROPIN_PATH, text, 0644, reterr);
+        if (r < 0)
+                return r;
+
+        log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){},
+                  "dhetcd setup has set WritableByOthers=yes in " SCRIPTS_DROPIN_PATH);
         return 0;
 }
 
@@ -179,6 +204,10 @@ int action_configure(Action *a, Error **reterr) {
                 return r;
 
         r = store_installer_dir(a, reterr);
+        if (r < 0)
+                return r;
+
+        r = store_script_trust(a, reterr);
         if (r < 0)
                 return r;
 

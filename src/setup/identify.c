@@ -10,6 +10,7 @@
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "deephaven/vendor-scripts.h"
 #include "disk/login-keys.h"
 #include "disk/sshd.h"
 
@@ -179,6 +180,15 @@ static int find_host_keys(Action *a, Error **reterr) {
         return 0;
 }
 
+/* If the owners cannot be checked at all, the plan reports that. */
+static void find_script_writer(Action *a) {
+        _cleanup_free_ Error *why = NULL;
+
+        a->answer.trusts_script_owner = a->future->scripts_writable_by_others;
+        if (vendor_scripts_check_owners(&why) == -EPERM)
+                a->answer.script_writer = pool_text(&a->answer.pool, error_first_cause(why, -EPERM));
+}
+
 int action_identify(Action *a, Error **reterr) {
         int r;
 
@@ -187,6 +197,7 @@ int action_identify(Action *a, Error **reterr) {
                 return r;
 
         find_sources(a);
+        find_script_writer(a);
 
         a->answer.has_deephaven = access(DH_CONFIG_PACKAGER, F_OK) >= 0;
         return find_key(a, reterr);

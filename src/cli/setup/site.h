@@ -38,7 +38,8 @@ typedef struct Site {
         SetupRequest common;
         SiteHost hosts[SITE_HOSTS_MAX];
         size_t n_hosts;
-        char **revoked; /* addresses, for --remove */
+        char **revoked;           /* addresses, for --remove */
+        bool asked_about_scripts; /* see script_owner_ask() */
 } Site;
 
 #define FOREACH_SITE_HOST(h, site) for (SiteHost *h = (site)->hosts; h < (site)->hosts + (site)->n_hosts; h++)

@@ -7,7 +7,9 @@
 #include "cli/cli.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
+#include "deephaven/vendor-scripts.h"
 #include "protocol/probe.h"
+#include "script-owner.h"
 
 #define PLAN_SECONDS 300U
 #define PLACEHOLDER "INSTALLER-FOLDER"
@@ -147,7 +149,8 @@ static int report_plan(const NextJob *j, const json_t *json) {
                 return k;
 
         if (plan.refused) {
-                say_error("The %s would be refused: %s", j->old ? "replacement" : "addition", plan.problem);
+                fprintf(stderr, "dhetcd: The %s would be refused.\n", j->old ? "replacement" : "addition");
+                print_explanation("Cause", plan.problem ?: PLAIN(""));
                 return EXIT_FAILED;
         }
         if (args.quiet)
@@ -158,14 +161,31 @@ static int report_plan(const NextJob *j, const json_t *json) {
         return EXIT_DONE;
 }
 
+/* The command names the same nodes as this one did, so that it also reaches those with a manual login. */
+static void report_untrusted_scripts(Site *site, const SiteHost *found) {
+        _cleanup_strv_ char **nodes = NULL;
+
+        FOREACH_SITE_HOST (h, site)
+                if (h->named && !h->member)
+                        strv_append(&nodes, shell_word(h->destination ?: h->address, h->address));
+
+        say_error("Jobs that run the Deephaven scripts will be refused. On %s, %s", found->address,
+                  found->identity.script_writer, advise_script_trust(/* member= */ NULL, nodes));
+}
+
 int verdict_print(Site *site) {
         _cleanup_(next_job_done) NextJob job = { .missing = "Deephaven" };
         _cleanup_(plan_answer_done) PlanAnswer plan = {};
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ Error *why = NULL;
+        const SiteHost *untrusted = script_owner_find_untrusted(site);
         int r;
 
         find_next_job(site, &job);
+        if (untrusted && args.json == JSON_OFF) {
+                report_untrusted_scripts(site, untrusted);
+                return job.nodes && !job.bare ? EXIT_FAILED : EXIT_DONE;
+        }
         if (!job.nodes)
                 return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
         if (job.bare && args.json == JSON_OFF)

@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/firewall.h"
 #include "cli/cli.h"
+#include "cli/setup/script-owner.h"
 #include "cli/setup/site.h"
 #include "cli/setup/terminal.h"
 #include "cli/setup/verdict.h"
@@ -120,6 +121,8 @@ static void plan_installation(const Site *site, SiteHost *h) {
         strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account));
         strv_append_once(&h->changes, SETUP_CHANGE_PIN);
         strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_STORE, "the login and "));
+        if (site->common.trust_script_owner)
+                strv_append_once(&h->changes, SETUP_CHANGE_TRUST);
         if (args.mail)
                 strv_append_once(&h->changes, PURPOSE(SETUP_CHANGE_MAIL, args.mail));
         else if (site->common.notify)
@@ -366,6 +369,8 @@ static int apply_setup(Site *site) {
         if (k != EXIT_DONE)
                 return k;
 
+        script_owner_ask(site); /* A host that has just got the package may be the only one with such scripts. */
+
         k = apply_to_hosts(site, SETUP_AUTHORIZE);
         if (k != EXIT_DONE)
                 return k;
@@ -426,7 +431,9 @@ static void report_complete(Site *site, bool changes) {
 
         hosts = strv_join_and(tested);
 
-        if (strv_length(tested) > 1)
+        if (strv_length(tested) > 1 && script_owner_find_untrusted(site))
+                fprintf(stderr, "%s can log in to each other.\n", hosts);
+        else if (strv_length(tested) > 1)
                 fprintf(stderr, "%s. %s can log in to each other.\n", result, hosts);
         else
                 fprintf(stderr, "%s. No login was tested, because no other host took part.\n", result);
@@ -439,6 +446,8 @@ static int set_up(Site *site) {
         k = examine_hosts(site);
         if (k != EXIT_DONE)
                 return k;
+
+        script_owner_ask(site);
 
         k = confirm_plan(site, "Each of these hosts can then act as root on the others.", &changes);
         if (k != EXIT_DONE)
@@ -566,7 +575,7 @@ static bool mail_is_valid(const char *mail) {
 }
 
 static int check_usage(char **nodes) {
-        bool installs = args.package || args.mail || args.nights || args.installer_dir;
+        bool installs = args.package || args.mail || args.nights || args.installer_dir || args.trust_script_owner;
 
         if ((args.remove && (installs || (!*nodes && !args.all))) || (args.all && !args.remove)) {
                 fputs("dhetcd: Usage: dhetcd setup --remove [--yes] NODE..., or dhetcd setup --remove --all\n", stderr);
@@ -598,7 +607,9 @@ static const char *find_remedy(const Operator *o) {
 }
 
 int verb_setup(int argc, char **argv) {
-        _cleanup_(site_done) Site site = { .common = { .mail = args.mail, .nights = args.nights } };
+        _cleanup_(site_done) Site site = {
+                .common = { .mail = args.mail, .nights = args.nights, .trust_script_owner = args.trust_script_owner },
+        };
         _cleanup_free_ Error *why = NULL;
         int k, r;
 
@@ -632,7 +643,7 @@ int verb_setup(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
-        if (args.installer_dir && !argv[1] && !args.package && !args.mail && !args.nights)
+        if (args.installer_dir && !argv[1] && !args.package && !args.mail && !args.nights && !args.trust_script_owner)
                 return set_installer_dir(&site);
 
         k = open_hosts(&site);

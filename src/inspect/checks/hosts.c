@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "deephaven/installation-host.h"
 #include "deephaven/installer.h"
+#include "deephaven/vendor-scripts.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
 
@@ -60,6 +61,25 @@ static void report_unprepared_node(Examiner *e, const ViewHost *h) {
                 error_attach(&f->evidence, &output);
 }
 
+/* A host suggests trusting its scripts without knowing the new nodes, which need the same setting. */
+static void report_refused_scripts(Examiner *e, const ViewHost *h) {
+        _cleanup_free_ Error *problem =
+                error_new("%s", host_facts_problem(&h->facts, h->address, h->facts.vendor_scripts_refused));
+        _cleanup_strv_ char **nodes = NULL;
+
+        if (!error_advises(problem, TRUST_SCRIPTS_COMMAND)) {
+                finding_add(e, h->address, SUBJECT_SCRIPT_OWNER, "%s", problem);
+                return;
+        }
+
+        FOREACH_VIEW_HOST (node, e->view)
+                if (node->role == ROLE_JOINING)
+                        strv_append(&nodes, node->address);
+
+        finding_add(e, h->address, SUBJECT_SCRIPT_OWNER, "%s", error_first_cause(problem, 0),
+                    advise_script_trust(/* member= */ NULL, nodes));
+}
+
 void check_host_unfit(Examiner *e, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
         const char *script;
@@ -85,9 +105,8 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
 
         if (strv_length(facts->obstacles) > 0)
                 finding_add(e, h->address, NULL, "%s", host_facts_problem(facts, h->address, facts->obstacles[0]));
-        else if (facts->vendor_scripts_refused)
-                finding_add(e, h->address, NULL, "%s",
-                            host_facts_problem(facts, h->address, facts->vendor_scripts_refused));
+        if (facts->vendor_scripts_refused)
+                report_refused_scripts(e, h);
 }
 
 static Advice *advise_installer(const View *v) {

@@ -149,7 +149,7 @@ class Accounts(AccountCase):
         try:
             done = self.as_user("alice", "dhetcd", "plan", address(2))
             self.assertIn(f"{USERS.replace('latest', self.version())} belongs to the user", done.stdout + done.stderr)
-            self.assertIn("WritableByOthers=yes", done.stdout + done.stderr)
+            self.assertIn(f"dhetcd setup --trust-script-owner {address(2)}", done.stdout + done.stderr)
             self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", "AdminUser", "s", "{}"], check=False)
             loot = self.lab.exec("dh1", ["journalctl", "-q", "-o", "cat", "-t", "loot"]).stdout
             self.assertIn("Permission denied", loot)
