@@ -10,23 +10,25 @@
 
 #define ASK_USEC (3 * USEC_PER_SEC)
 
+/* The property SystemState cannot be used. Before systemd 246, it stays "starting" during a shutdown if the boot has
+ * not finished, and a unit that follows a job delays the end of the boot. */
 bool host_goes_down(void) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *ask = NULL, *answer = NULL;
-        const char *state = NULL;
-        int r;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *units = NULL;
+        const char *state, *job_type;
 
-        r = sd_bus_open_system(&bus);
-        if (r >= 0)
-                r = sd_bus_message_new_method_call(bus, &ask, SYSTEMD_SERVICE, SYSTEMD_PATH,
-                                                   "org.freedesktop.DBus.Properties", "Get");
-        if (r >= 0)
-                r = sd_bus_message_append(ask, "ss", SYSTEMD_MANAGER, "SystemState");
-        if (r >= 0)
-                r = sd_bus_call(bus, ask, ASK_USEC, NULL, &answer);
-        if (r >= 0)
-                r = sd_bus_message_read(answer, "v", "s", &state);
-        return r >= 0 && streq(state, "stopping");
+        if (sd_bus_open_system(&bus) < 0 || sd_bus_set_method_call_timeout(bus, ASK_USEC) < 0)
+                return false;
+        if (sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitsByPatterns", NULL, &units,
+                               "asas", 0, 1, "shutdown.target") < 0)
+                return false;
+        if (sd_bus_message_enter_container(units, 'a', "(ssssssouso)") < 0)
+                return false;
+        if (sd_bus_message_read(units, "(ssssssouso)", NULL, NULL, NULL, &state, NULL, NULL, NULL, NULL, &job_type,
+                                NULL) <= 0)
+                return false;
+
+        return streq(state, "active") || streq(job_type, "start");
 }
 
 bool unit_is_being_stopped(const char *unit) {

@@ -42,6 +42,8 @@ else
     'host-facts' : [[], protocol],
     'host-history' : [[], [txn, protocol]],
     'host-requests' : [[], protocol],
+    'host-state' : [[], [systemd, dependency('threads'),
+      declare_dependency(link_args : '-Wl,--wrap=sd_bus_open_system')]],
     'installer' : [[], disk],
     'installer-output' : [[], disk],
     'job-command' : [[], [traits, guidance]],
