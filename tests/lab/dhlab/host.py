@@ -16,6 +16,16 @@ ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:
                "HOME": "/root", "LANG": "C.UTF-8", "USER": "root", "LOGNAME": "root"}
 BOOT_SECONDS = 60
 
+# A unit that follows a job keeps systemd "starting" for as long as that job takes.
+AWAIT_BOOT = """
+while timeout 2 systemctl is-system-running --wait; [ $? = 124 ]; do
+    if systemctl -q is-active multi-user.target &&
+       systemctl list-jobs --no-legend | grep -qE 'dhetcd-(add|scheduled)@.* running'; then
+        exec echo following
+    fi
+done
+"""
+
 
 class Host:
     def __init__(self, lab, number, address):
@@ -58,9 +68,8 @@ class Host:
         hint = f"cat {self.dir}/console.log"
         wait_until("the host's init runs", self.init_pid, timeout, self.name, hint)
         wait_until("sshd answers", self.ssh_banner, timeout, self.name, hint)
-        done = self.exec(["systemctl", "is-system-running", "--wait"], check=False,
-                         timeout=timeout)
-        if done.stdout.strip() not in ("running", "degraded"):
+        done = self.exec(["sh", "-c", AWAIT_BOOT], check=False, timeout=timeout)
+        if done.stdout.strip() not in ("running", "degraded", "following"):
             raise LabError(f"booted into '{done.stdout.strip()}': {done.stderr.strip()}",
                            self.name, f"lab exec --name {self.lab.name} {self.name} -- "
                            "systemctl list-jobs")
