@@ -89,6 +89,12 @@ It is removed when its job starts, unless you pass *--retry*. It runs the instal
 With *--until=*, a late job runs while the window is open. Without it, a job starts at most one minute late.
 Shortly after a boot, the job waits up to 5 minutes for its checks to pass.
 
+A host can boot with a wrong clock. If it has booted since the schedule was made, it therefore compares its clock
+with those of the members and the new nodes before it starts the job. If one differs by more than a minute, the
+unit fails, and the schedule is kept. *dhetcd-schedules.service* tries again every 5 minutes, and rearms the timer
+once the clock has been set back. A job that has started early nevertheless, because no other host answered, is
+refused before it changes anything. Schedule it again then.
+
 A run that cannot start in time, or whose timer was stopped or changed, is _missed_. *dhetcd-schedules.service*
 detects this within 5 minutes, and records a refused job. The doctor reports _schedule-missed_ until you remove or
 recreate the schedule, or add its nodes.

@@ -50,6 +50,10 @@ static uint64_t parse_local(const char *text) {
         return (uint64_t) at * USEC_PER_SEC;
 }
 
+uint64_t calendar_fixed_date(const char *event) {
+        return parse_utc(event);
+}
+
 const char *calendar_fix(uint64_t usec, char ret[static CALENDAR_FIXED_SIZE]) {
         time_t seconds = (time_t) (usec / USEC_PER_SEC);
         struct tm tm;

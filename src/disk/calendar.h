@@ -14,6 +14,9 @@
 const char *calendar_fix(uint64_t usec, char ret[static CALENDAR_FIXED_SIZE]);
 bool calendar_is_fixed(const char *event);
 
+/* The reverse of calendar_fix(). Returns 0 for any other event. */
+uint64_t calendar_fixed_date(const char *event);
+
 /* The next date (CLOCK_REALTIME, microseconds) of a calendar event, as systemd-analyze works it out. Returns 1, or 0
  * where none is to come; -EINVAL for what is no calendar event, -ENOENT where there is no systemd-analyze. */
 int calendar_next(const char *event, uint64_t *ret) _must_check_;

@@ -3,6 +3,7 @@
 engine_sources = files(
   'aftermath.c',
   'deferred-refusal.c',
+  'clocks.c',
   'etcd-access.c',
   'forecast.c',
   'gather.c',

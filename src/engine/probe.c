@@ -4,6 +4,7 @@
 
 #include "basic/error.h"
 #include "basic/json-file.h"
+#include "clocks.h"
 #include "deephaven/cnf/cnf-changes.h"
 #include "deferred-refusal.h"
 #include "engine/backup/holders.h"
@@ -279,6 +280,18 @@ static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Er
         return 0;
 }
 
+static int answer_clocks(Work *w, json_t **ret, Error **reterr) {
+        _cleanup_(clock_answer_done) ClockAnswer answer = {};
+        int r;
+
+        r = clocks_compare(w, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = clock_answer_write(&answer);
+        return 0;
+}
+
 static int answer_cnf_record(const char *dir, json_t **ret, Error **reterr) {
         _cleanup_free_ char *record = NULL;
         int r;
@@ -315,6 +328,8 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
                 return answer_doctor(w, ret, reterr);
         if (request.backups)
                 return answer_backups(w, ret, reterr);
+        if (request.clocks)
+                return answer_clocks(w, ret, reterr);
         if (request.resolve)
                 return answer_resolve(w, &request, ret, reterr);
         if (!w->request->nodes)

@@ -15,6 +15,7 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
                 request->nodes = request->named = pool_take_strv(&request->pool, strv_copy(order->nodes));
 
         request->units = pool_texts(&request->pool, order->units);
+        request->queued_usec = order->queued_usec;
         request->options = job_options_copy(&order->options);
         return 0;
 }

@@ -15,6 +15,7 @@ typedef struct Request {
         char *const *named; /* the same, with those that the job has found to be members already */
         char *const *units; /* as in JobOrder */
         JobOptions options;
+        uint64_t queued_usec;
 
         /* These follow from the options, the job's record and the configuration. */
         const char *old; /* the address of the member that the job removes; NULL: none */

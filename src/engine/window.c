@@ -8,8 +8,12 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
+#include "disk/calendar.h"
+#include "disk/schedule-dates.h"
 #include "forecast.h"
 #include "notes.h"
+
+#define EARLY_WAIT_MAX (60 * USEC_PER_SEC)
 
 uint64_t window_needed(Work *w, const char *step) {
         unsigned seconds = 0;
@@ -56,6 +60,34 @@ int window_check(Work *w, const char *step, Error **reterr) {
                             step, w->request->nodes[1] ? "last " : "", needed, left,
                             advise_text("Try again with a later --until, or without it"));
         return 0;
+}
+
+/* Returns the time for which the job was scheduled, or 0. An administrator's timer requests its job at that time. */
+static uint64_t window_start(const Work *w) {
+        const JobOptions *options = &w->request->options;
+
+        if (options->scheduled_for)
+                return calendar_fixed_date(options->scheduled_for);
+        return options->timer ? w->request->queued_usec : 0;
+}
+
+static bool has_begun_changes(const Work *w) {
+        for (size_t i = 0; i < w->steps.n; i++)
+                if (!w->steps.steps[i]->refuses && txn_was_begun(w->transaction, w->steps.steps[i]))
+                        return true;
+        return false;
+}
+
+int window_check_start(Work *w, Error **reterr) {
+        uint64_t start = window_start(w), now = now_real();
+
+        if (now >= start || has_begun_changes(w))
+                return 0;
+        if (start - now <= EARLY_WAIT_MAX)
+                return work_sleep(w, start - now);
+
+        return fail(reterr, -ETIME, "the job is not due until %s; this host's clock was set back after it had started",
+                    SCHEDULE_DATE(start), advise("To check the clock, run", "timedatectl"));
 }
 
 int window_arm(const Work *w) {

@@ -17,6 +17,10 @@ uint64_t window_left(const Work *w);
 /* Returns -ETIME if the time needed exceeds the rest of the window. */
 int window_check(Work *w, const char *step, Error **reterr) _must_check_;
 
+/* A clock that was ahead can start a scheduled job early. If the job has changed nothing yet and its time has not come,
+ * this waits for up to a minute, or else returns -ETIME. */
+int window_check_start(Work *w, Error **reterr) _must_check_;
+
 /* Schedules SIGTERM for this process at the window's end, as if the operator canceled then. */
 int window_arm(const Work *w) _must_check_;
 

@@ -241,6 +241,10 @@ static int may_begin(Work *w, const Step *step, Error **reterr) {
         if (w->given_up)
                 return work_fail_given_up(w, reterr);
 
+        r = window_check_start(w, reterr);
+        if (r < 0)
+                return r;
+
         r = window_check(w, step->name, reterr);
         return r < 0 ? r : 1;
 }

@@ -17,10 +17,12 @@ static time_t next_same_weekday(time_t moment) {
         const time_t week = (time_t) 7 * 24 * 60 * 60, now = time(NULL);
         struct tm tm;
 
+        if (moment > now) /* A wrong clock has started the job early. */
+                return moment;
         if (!localtime_r(&moment, &tm))
                 return moment + week;
 
-        tm.tm_mday += 7 * (int) (now > moment ? (now - moment) / week + 1 : 1);
+        tm.tm_mday += 7 * (int) ((now - moment) / week + 1);
         tm.tm_isdst = -1;
         return mktime(&tm);
 }

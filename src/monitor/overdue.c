@@ -8,6 +8,7 @@
 #include "basic/names.h"
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
+#include "systemd/admin-timers.h"
 #include "systemd/unit-io.h"
 
 #define TIMER_FIRST_SECONDS 5U
@@ -34,9 +35,29 @@ static void find_services(char ***ret) {
         }
 }
 
+/* Restarts the timers that have skipped their schedule's date while the clock was ahead. If that fails, the doctor
+ * reports the timer. */
+static void rearm_timers(sd_bus *bus) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+
+        add_timers_read(ADD_TIMERS_DIR, &all);
+        if (admin_timers_append(bus, &all) < 0)
+                return;
+
+        FOREACH_ITEM (entry, &all, items) {
+                _cleanup_free_ char *timer = add_timer_of(entry);
+
+                if (!entry->timer && streq(entry->fault, TIMER_NOT_ARMED))
+                        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "TryRestartUnit",
+                                                  NULL, NULL, "ss", timer, "fail");
+        }
+}
+
 int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) {
         _cleanup_strv_ char **before = NULL, **units = NULL;
         int r;
+
+        rearm_timers(bus);
 
         find_services(&before);
         if (!before)

@@ -21,6 +21,8 @@ typedef struct ProbeRequest {
 
         const char *record_cnf; /* an installer directory; the answer is a CnfRecordAnswer */
 
+        bool clocks; /* compares this host's clock with those of `nodes` and the members; the answer is a ClockAnswer */
+
         const char *kind; /* of the job whose plan is wanted */
         char *const *nodes;
         JobOptions options;
@@ -43,6 +45,13 @@ typedef struct ResolveAnswer {
         const char *address;
 } ResolveAnswer;
 DECLARE_RECORD(ResolveAnswer, resolve_answer);
+
+typedef struct ClockAnswer {
+        Pool *pool;
+        const char *host;  /* a host whose clock contradicts this one's, or NULL */
+        int64_t skew_usec; /* how far the clock of that host is ahead */
+} ClockAnswer;
+DECLARE_RECORD(ClockAnswer, clock_answer);
 
 typedef struct CnfRecordAnswer {
         Pool *pool;

@@ -172,9 +172,21 @@ int timer_is_overridden(sd_bus *bus, const char *timer, const TimerState *state,
         return state->next_usec / USEC_PER_SEC != wanted / USEC_PER_SEC || settings.accuracy_usec > SCHEDULE_LATE_MAX;
 }
 
+/* A timer that has started or fired while the clock was ahead takes the dates up to that time for past ones. systemd
+ * does not revise that when the clock is set back. Returns the first such date that is still to come, or 0. */
+static uint64_t find_skipped_date(const TimerState *state, const char *on) {
+        uint64_t passed = state->elapsed_usec > state->started_usec ? state->elapsed_usec : state->started_usec;
+        uint64_t now = now_real(), date;
+
+        if (passed <= now || calendar_dates(on, now, &date, 1) <= 0)
+                return 0;
+        return date <= passed && date != state->next_usec ? date : 0;
+}
+
 static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
         _cleanup_free_ char *timer = add_timer_of(entry);
         TimerState state;
+        uint64_t skipped;
 
         if (timer_read_state(bus, timer, &state) < 0)
                 return;
@@ -185,9 +197,13 @@ static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
         if (entry->unreadable || schedule_is_spent(entry) || state.running)
                 return;
 
+        skipped = find_skipped_date(&state, entry->schedule.on);
         if (!state.active)
                 entry->fault = TIMER_STOPPED;
-        else if (timer_is_overridden(bus, timer, &state, entry->schedule.on) > 0)
+        else if (skipped > 0) {
+                entry->next_usec = skipped;
+                entry->fault = TIMER_NOT_ARMED;
+        } else if (timer_is_overridden(bus, timer, &state, entry->schedule.on) > 0)
                 entry->fault = TIMER_OVERRIDDEN;
         find_delayed_start(bus, timer, pool, entry);
 }

@@ -22,6 +22,7 @@ struct Probe {
         Probe *next;
         sd_bus_message *message; /* the call that waits */
         ProbeHandler handler;
+        void *userdata;
         char id[JOB_ID_DIGITS + 1];
         char *unit;
         sd_bus_slot *end_slot;
@@ -62,7 +63,7 @@ static void finish_probe(Probe *probe, const char *answer, const Error *why) {
                 r = manager_fail(&error, -EIO, "%s", why,
                                  advise("For details, run", "journalctl -u dhetcd-probe-%s", probe->id));
         else
-                r = probe->handler(probe->message, answer, &error);
+                r = probe->handler(probe->message, answer, probe->userdata, &error);
         if (r < 0)
                 (void) sd_bus_reply_method_errno(probe->message, r, &error);
         if (sd_bus_is_open(all->bus) > 0)
@@ -147,16 +148,16 @@ static int start_probe_unit(Probe *probe, const char *request, Error **reterr) {
         return unit_call(all->bus, call, "the check could not be started", START_USEC, NULL, reterr);
 }
 
-static int pass_answer_on(sd_bus_message *message, const char *answer, sd_bus_error *error) {
+static int pass_answer_on(sd_bus_message *message, const char *answer, void *userdata, sd_bus_error *error) {
         return sd_bus_reply_method_return(message, "s", answer);
 }
 
 int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *request, sd_bus_error *error) {
-        return probe_begin_with(all, message, request, pass_answer_on, error);
+        return probe_begin_with(all, message, request, pass_answer_on, /* userdata= */ NULL, error);
 }
 
 int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *request, ProbeHandler handler,
-                     sd_bus_error *error) {
+                     void *userdata, sd_bus_error *error) {
         _cleanup_json_ json_t *json = probe_request_write(request);
         _cleanup_free_ char *text = NULL;
         _cleanup_free_ Error *why = NULL;
@@ -170,7 +171,11 @@ int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *r
                 return sd_bus_error_set(error, DHETCD_ERROR_BUSY,
                                         "Too many checks of the cluster are running; try again");
         *probe = (Probe){
-                .all = all, .message = sd_bus_message_ref(message), .handler = handler, .output = UNIT_IO_NONE
+                .all = all,
+                .message = sd_bus_message_ref(message),
+                .handler = handler,
+                .userdata = userdata,
+                .output = UNIT_IO_NONE,
         };
         r = json_encode(json, JSON_COMPACT, &text, &why);
         if (r < 0)

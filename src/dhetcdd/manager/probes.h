@@ -24,6 +24,6 @@ void probes_done(Probes *all);
 int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *request, sd_bus_error *error);
 
 /* The same, but passes the worker's answer to a function, which answers the message or fails. */
-typedef int (*ProbeHandler)(sd_bus_message *message, const char *answer, sd_bus_error *error);
+typedef int (*ProbeHandler)(sd_bus_message *message, const char *answer, void *userdata, sd_bus_error *error);
 int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *request, ProbeHandler handler,
-                     sd_bus_error *error);
+                     void *userdata, sd_bus_error *error);

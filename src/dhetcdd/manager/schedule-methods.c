@@ -162,7 +162,7 @@ static int store_schedule(sd_bus_message *message, const char *cnf_record, sd_bu
         return schedule_set_timer(sd_bus_message_get_bus(message), message, q.nodes[0], &schedule, NULL);
 }
 
-static int on_cnf_recorded(sd_bus_message *message, const char *text, sd_bus_error *error) {
+static int on_cnf_recorded(sd_bus_message *message, const char *text, void *userdata, sd_bus_error *error) {
         _cleanup_json_ json_t *json = json_loads(text, 0, NULL);
         _cleanup_free_ Error *why = probe_failure_error(json);
         _cleanup_(cnf_record_answer_done) CnfRecordAnswer answer = {};
@@ -250,7 +250,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
 
         /* A worker reads cluster.cnf, because the sandbox of this daemon hides /home and /tmp. */
         return probe_begin_with(&m->probes, message, &(ProbeRequest){ .record_cnf = q.options.installer_dir },
-                                on_cnf_recorded, error);
+                                on_cnf_recorded, /* userdata= */ NULL, error);
 }
 
 /* Finds the schedule of the node that the message names. The result points into `all`. */
@@ -302,13 +302,60 @@ int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_er
         return schedule_set_timer(m->store.bus, message, entry->schedule.nodes[0], NULL, &caller.requester);
 }
 
-int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_(schedule_list_done) ScheduleList all = {};
+static int start_scheduled_job(Manager *m, sd_bus_message *message, const ScheduleEntry *entry, sd_bus_error *error) {
         _cleanup_(caller_done) Caller caller = {};
         _cleanup_free_ Error *why = NULL;
+        Job *j;
+        int r;
+
+        r = caller_identify(message, &caller);
+        if (r < 0)
+                return r;
+
+        r = scheduled_job_start(&m->store, entry, caller.requester.unit, &j, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+
+        return sd_bus_reply_method_return(message, "s", j->id);
+}
+
+static int refuse_for_clock(const ClockAnswer *answer, sd_bus_error *error) {
+        char span[32];
+
+        span_to_string((uint64_t) llabs(answer->skew_usec) / USEC_PER_SEC * USEC_PER_SEC, span);
+        return manager_fail(error, -EINVAL, "No job was started, because this host's clock is %s %s that of %s", span,
+                            answer->skew_usec < 0 ? "ahead of" : "behind", answer->host,
+                            advise_text("The schedule is kept, and is checked again every 5 minutes"),
+                            advise("To find the wrong clock, run on both hosts", "timedatectl"));
+}
+
+/* If the comparison has failed, the job's own checks compare the clocks, and report whatever has made it fail. */
+static int on_clocks_compared(sd_bus_message *message, const char *text, void *userdata, sd_bus_error *error) {
+        _cleanup_json_ json_t *json = json_loads(text, 0, NULL);
+        _cleanup_(clock_answer_done) ClockAnswer answer = {};
+        _cleanup_(schedule_list_done) ScheduleList all = {};
         const ScheduleEntry *entry;
         Manager *m = userdata;
-        Job *j;
+        int r;
+
+        if (clock_answer_read(json, &answer, NULL) >= 0 && answer.host)
+                return refuse_for_clock(&answer, error);
+
+        r = find_schedule(message, &all, &entry, error);
+        if (r < 0)
+                return r;
+
+        /* The caller was authorized for a schedule from before the boot, and not for one that has replaced it since. */
+        if (entry->timer || entry->unreadable || !schedule_is_due_after_boot(m->store.bus, entry))
+                return manager_fail(error, -EINVAL, "The schedule of %s is no longer due", entry->schedule.nodes[0]);
+
+        return start_scheduled_job(m, message, entry, error);
+}
+
+int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        const ScheduleEntry *entry;
+        Manager *m = userdata;
         int r;
 
         r = find_schedule(message, &all, &entry, error);
@@ -327,13 +374,10 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
                 return manager_fail(error, -EINVAL, "The schedule of %s cannot be read: %s", entry->schedule.nodes[0],
                                     entry->damage ?: PLAIN(unreadable));
 
-        r = caller_identify(message, &caller);
-        if (r < 0)
-                return r;
+        if (!schedule_is_due_after_boot(m->store.bus, entry))
+                return start_scheduled_job(m, message, entry, error);
 
-        r = scheduled_job_start(&m->store, entry, caller.requester.unit, &j, &why);
-        if (r < 0)
-                return manager_set_error(error, r, why);
-
-        return sd_bus_reply_method_return(message, "s", j->id);
+        /* time-sync.target does not normally wait for the clock to be corrected, so the date may only seem due. */
+        return probe_begin_with(&m->probes, message, &(ProbeRequest){ .clocks = true, .nodes = entry->schedule.nodes },
+                                on_clocks_compared, m, error);
 }

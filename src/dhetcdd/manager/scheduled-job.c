@@ -225,6 +225,16 @@ static bool has_just_booted(const ScheduleEntry *entry, const TimerState *timer)
         return timer->boot_usec >= entry->since_usec && timer->boot_usec + JUST_BOOTED > now_real();
 }
 
+bool schedule_is_due_after_boot(sd_bus *bus, const ScheduleEntry *entry) {
+        _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]);
+        TimerState state;
+        DueDate due;
+
+        if (timer_read_state(bus, timer, &state) < 0 || state.boot_usec < entry->since_usec)
+                return false;
+        return schedule_due(entry, now_real(), /* asked= */ true, &due) > 0;
+}
+
 static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, Job **ret,
                      Error **reterr) {
         _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]), *cause = NULL;

@@ -6,6 +6,7 @@ import time
 import unittest
 
 from support import STOP_DAEMON, LabCase, address
+from dhlab import paths, run
 from test_schedule import clock
 
 NODE = address(2)
@@ -133,6 +134,65 @@ class Missed(LabCase):
         self.assert_voters(2)
         self.assert_told_once(job["job"])
         self.sh(f"test ! -e {FOLDER}")
+
+
+class WrongClock(LabCase):
+    """The host boots with its clock an hour ahead. Only its own programs see that time, through a preloaded library."""
+
+    seconds, independent = 70, True
+    lab_options = Missed.lab_options
+    AHEAD = "/etc/clock-ahead"
+
+    def sh(self, script: str) -> str:
+        return self.lab.exec("dh1", ["sh", "-ec", script], timeout=120).stdout
+
+    def setUp(self):
+        library = "/usr/lib/clock-ahead.so"
+        if not self.lab.host("dh1").path(library).exists():
+            run.run(["cc", "-shared", "-fPIC", f'-DONLY_WITH="{self.AHEAD}"', "-o",
+                     str(self.lab.host("dh1").path(library)), str(paths.HERE / "clock-ahead.c")])
+        self.sh(f"echo {library} >/etc/ld.so.preload")
+        self.addCleanup(self.sh, f"rm -f {self.AHEAD} /etc/ld.so.preload; dhetcd unschedule {NODE}")
+        self.jobs_before = len(self.job_files("dh1"))
+
+    def boot_ahead(self, until: int) -> None:
+        self.sh(f"dhetcd schedule --no-check {NODE} --on={clock(1800)} --until={clock(until)}; touch {self.AHEAD}")
+        self.lab.cut_power("dh1")
+        self.lab.boot("dh1", wait=False)
+
+    def assert_schedule_is_kept(self, until: int) -> None:
+        unit = f"dhetcd-scheduled@{NODE}"
+        self.boot_ahead(until)
+        self.lab.host("dh1").wait_booted(JOB_SECONDS)
+        self.wait("the unit fails", lambda: self.sh(f"systemctl show -P ActiveState {unit}") == "failed\n", 90)
+        self.assertIn(f"ahead of that of {NODE}", self.sh(f"systemctl show -P StatusText {unit}"))
+
+        self.sh(f"rm {self.AHEAD}; systemctl start dhetcd-schedules.service")
+        self.wait("the timer is armed", lambda: self.sh(f"systemctl show -P SubState {TIMER}") == "waiting\n")
+        (schedule,) = json.loads(self.sh("dhetcd schedule --json=short"))
+        self.assertIsNone(schedule.get("fault"))
+        self.assertGreater(schedule["next_usec"] / 1e6, time.time())
+        self.assertEqual(len(self.job_files("dh1")), self.jobs_before)
+
+    def test_window_seems_open(self):
+        self.assert_schedule_is_kept(until=7200)
+
+    def test_window_seems_over(self):
+        self.assert_schedule_is_kept(until=2400)
+
+    def test_no_other_host_answers(self):
+        self.lab.cut_link("dh2")
+        self.boot_ahead(until=7200)
+        self.wait("the job is requested", lambda: len(self.job_files("dh1")) > self.jobs_before, 90)
+        self.sh(f"rm {self.AHEAD}")
+        self.lab.fix_link("dh2")
+        self.wait("the job ends", lambda: self.newest_job()["ended_usec"], JOB_SECONDS)
+
+        job = json.loads(self.sh(f"dhetcd show --json=short {self.newest_job()['job']}"))
+        self.assertEqual(job["state"], "refused")
+        self.assertIn("is not due until", job["text"])
+        self.assertIn(job["options"]["scheduled-for"][:16], job["next_steps"][-1]["command"])
+        self.assert_voters(1)
 
 
 if __name__ == "__main__":
