@@ -65,6 +65,17 @@ stay down.* A second cancel also prevents or terminates a last run that Deephave
 for its services. To keep a job from starting any more services, run *systemctl stop dhetcd-job-*_JOB_, which
 also terminates the installer.
 
+# AFTER A BOOT
+
+If the host boots while a job is open, *dhetcdd* starts the units that had requested it. They request nothing, and
+only follow the job and any job that repeats it. *systemctl stop*, *systemctl status*, *systemctl --failed* and
+*OnFailure=* therefore work as they do without a boot. A stop or a masked unit prevents the repetition. The units
+of a job that is stuck, or that was stopped before the boot, are not started.
+
+The units start once the network is online. Before that, only *dhetcd cancel* stops the job; *dhetcd schedule*
+and *dhetcd unschedule* print that command. *systemctl is-system-running* may report "starting" until the job has
+ended.
+
 # THE TIMER
 
 To add a node later, set *OnCalendar=* in a drop-in for *dhetcd-add@*_ADDRESS_*.timer*; see EXAMPLES. The timer

@@ -63,6 +63,9 @@ For a job of another host, only the fields that this host knows are present.
 	Whether a cancellation was requested, and one that spares the installer; whether the unit or command was stopped;
 	whether a retry is pending, and without which host.
 
+*requesting_units*[]?
+	The units that wait for the job, and are started again after a boot.
+
 *repeated_by*?, *not_repeated*?
 	The job that repeats this interrupted one, or why none does. The second job names the first in *options.repeats*.
 

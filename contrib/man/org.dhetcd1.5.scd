@@ -10,8 +10,8 @@ org.dhetcd1 - the D-Bus interface of dhetcdd
 Results named _json_ are described in *dhetcd-json*(5). Nodes are IP addresses.
 
 Each method requires the polkit action of the corresponding verb. Any local user can call *ListJobs*, *GetJob*,
-*ListSchedules* and *GetCommands*, and receive *JobChanged*. Their texts may quote the log of *dh-etcd.service*. To
-restrict them, use a policy in _/etc/dbus-1/system.d_.
+*ListSchedules*, *GetCommands* and *ClaimJob*, and receive *JobChanged*. Their texts may quote the log of
+*dh-etcd.service*. To restrict them, use a policy in _/etc/dbus-1/system.d_.
 
 # METHODS
 
@@ -88,6 +88,10 @@ No method waits for a job.
 
 *AddScheduled*(_s_ node) → (_s_ job)
 	Starts the job of the schedule whose first node is _node_.
+
+*ClaimJob*() → (_s_ job)
+	For *dhetcd-add@.service*(8). Returns the job that the calling unit was started to follow after a boot, only once.
+	Otherwise the result is empty.
 
 # JOB OPTIONS
 

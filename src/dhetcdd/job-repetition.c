@@ -33,6 +33,8 @@ static const char *find_obstacle(const RepetitionFacts *facts) {
 
         if (facts->stopped)
                 return "somebody has stopped or canceled it";
+        if (facts->unit_masked)
+                return UNIT_IS_MASKED;
         if (options->repeats)
                 return "it is itself a repetition";
         if (facts->other_job)
@@ -62,7 +64,7 @@ static bool has_other_change(const JobQueue *q, const Job *j) {
         return false;
 }
 
-Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, const char **ret_why) {
+Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, bool unit_masked, const char **ret_why) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         JobNotes notes;
@@ -74,6 +76,7 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
                 .options = &j->record.order.options,
                 .notes = &notes,
                 .stopped = j->record.stopped || j->record.cancel,
+                .unit_masked = unit_masked,
                 .taken_over = j->record.taken_over_from,
                 .other_job = has_other_change(q, j),
                 .turned_off = config_load(NULL, &config, NULL, NULL) >= 0 && !config->install_repeats,
@@ -88,6 +91,9 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, c
         }
 
         job_add_units(second, j->record.order.units);
+        STRV_FOREACH (unit, j->record.requesting_units)
+                job_add_requesting_unit(second, *unit);
+
         job_options_set(&second->record.order.options, "repeats", json_string(j->id));
         job_options_set(&second->record.order.options, OPTION_AFTER_BOOT,
                         json_boolean(streq(notes.interrupted, INTERRUPTED_HOST)));

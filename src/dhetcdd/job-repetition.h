@@ -7,12 +7,14 @@
 #include "protocol/job-notes.h"
 
 #define OTHER_JOB_REQUESTED "somebody has requested another job that changes the cluster"
+#define UNIT_IS_MASKED "the unit that requested it is masked"
 
 /* What is known about a job that was refused or rolled back, or has failed. */
 typedef struct RepetitionFacts {
         const JobOptions *options;
         const JobNotes *notes;
-        bool stopped;    /* a person has canceled the job, or has stopped its unit or command */
+        bool stopped; /* a person has canceled the job, or has stopped its unit or command */
+        bool unit_masked;
         bool taken_over; /* by this host */
         bool other_job;  /* another job that changes the cluster is queued */
         bool turned_off; /* RepeatAfterOutage=no is set */
@@ -25,7 +27,7 @@ bool repetition_is_due(const RepetitionFacts *facts, const char **ret_why);
 
 /* Applies that decision to such a job of the queue. Returns a new job that is not queued yet, or
  * NULL with the reason in *ret_why. */
-Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, const char **ret_why);
+Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, bool unit_masked, const char **ret_why);
 
 /* Returns the job that repeats `j`, or NULL. */
 Job *job_find_repetition(const JobQueue *q, const Job *j);

@@ -3,6 +3,7 @@
 #include "job.h"
 
 #include <fcntl.h>
+#include <fnmatch.h>
 
 #include "basic/error.h"
 #include "basic/failpoint.h"
@@ -92,6 +93,18 @@ void job_add_units(Job *j, char *const *units) {
         STRV_FOREACH (unit, units)
                 strv_append_once(&all, *unit);
         j->record.order.units = pool_take_strv(&j->pool, all);
+}
+
+void job_add_requesting_unit(Job *j, const char *unit) {
+        char **all;
+
+        if (!unit || (fnmatch("dhetcd-add@*.service", unit, FNM_PATHNAME) != 0 &&
+                      fnmatch("dhetcd-scheduled@*.service", unit, FNM_PATHNAME) != 0))
+                return;
+
+        all = strv_copy(j->record.requesting_units);
+        strv_append_once(&all, unit);
+        j->record.requesting_units = pool_take_strv(&j->pool, all);
 }
 
 void job_set_requester(Job *j, const Requester *by) {

@@ -51,6 +51,10 @@ void job_set_problem(Job *j, const Error *result);
 void job_set_requester(Job *j, const Requester *by); /* of a new job */
 void job_add_units(Job *j, char *const *units);
 
+/* Records that a unit has requested the job and waits for it. Ignores NULL, and any unit but an instance of
+ * dhetcd-add@.service or dhetcd-scheduled@.service, because only those can be started just to follow a job. */
+void job_add_requesting_unit(Job *j, const char *unit);
+
 /* Appends the units whose journals show a request: that of each node that is added, and ours that has asked. */
 void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units);
 

@@ -27,6 +27,7 @@ dhetcdd_sources = files(
   'manager/caller.c',
   'manager/context.c',
   'manager/dispatcher.c',
+  'manager/followers.c',
   'manager/gather.c',
   'manager/job-methods.c',
   'manager/manager.c',

@@ -48,6 +48,7 @@ DEFINE_RECORD(JobOrder, job_order,
 
 DEFINE_RECORD(JobRecord, job_record,
         FIELD_RECORD(order, job_order, .flat = true),
+        FIELD(requesting_units, .empty = EMPTY_OMIT),
         FIELD(ended_usec),
         FIELD(state),
         FIELD(text),

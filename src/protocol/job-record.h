@@ -86,6 +86,7 @@ DECLARE_RECORD(JobOrder, job_order);
 typedef struct JobRecord {
         Pool *pool;
         JobOrder order;
+        char *const *requesting_units; /* the instances of dhetcd-add@ and dhetcd-scheduled@ that wait for the job */
         uint64_t ended_usec;
         const char *state; /* the name of a JobState */
         const char *text;

@@ -35,6 +35,7 @@ static void test_interrupted_job(void **state) {
                 { "RepeatAfterOutage=no", .facts.turned_off = true, .options.installer_dir = "/opt/installer" },
                 { "ssh agent", .options.ssh_agent = "/tmp/agent", .notes.interrupted = INTERRUPTED_HOST },
                 { "stopped or canceled", .facts.stopped = true },
+                { "masked", .facts.unit_masked = true },
                 { "itself a repetition", .options.repeats = "0123abcd" },
                 { "requested another job", .facts.other_job = true },
                 { "another host", .facts.taken_over = true },

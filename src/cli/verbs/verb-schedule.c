@@ -41,6 +41,33 @@ static void use_time_of_host(void) {
 
 static int list_schedules(void);
 
+/* Removing a schedule does not end the job that it has started, and after a boot that job has no unit for a moment.
+ * Names the open additions of these nodes, or of any node if `nodes` is NULL. */
+static void note_open_jobs(char *const *nodes) {
+        _cleanup_(job_list_done) JobList jobs = {};
+
+        if (client_list_jobs(/* bus= */ NULL, &jobs, NULL) != EXIT_DONE)
+                return;
+
+        FOREACH_ITEM (job, &jobs, items) {
+                const JobKind *kind = job_kind_from_string(job->kind);
+                _cleanup_free_ char *list = strv_join_and(job->nodes);
+                bool concerned = !nodes;
+
+                STRV_FOREACH (node, nodes)
+                        concerned = concerned || strv_contains(job->nodes, *node);
+                if (!concerned || !kind || !job_adds_members(kind) ||
+                    !job_state_is_open(job_state_from_string(job->state)))
+                        continue;
+
+                fflush(stdout);
+                say_note("Job %s for %s is still %s", job->job, list, job->state,
+                         advise(kind->runs_installer ? "To cancel it, even if that terminates the installer"
+                                                     : "To cancel it",
+                                "dhetcd cancel %s", job->job));
+        }
+}
+
 /* ---- asking ---- */
 
 static int find_dates(const char *on, uint64_t *dates, size_t n) {
@@ -322,6 +349,7 @@ int verb_schedule(int argc, char **argv) {
                 return k;
 
         warn_of_volatile_journal();
+        note_open_jobs(nodes);
         warn_of_temporary_installer();
         return print_dates(nodes, dates, (size_t) n, window);
 }
@@ -408,6 +436,8 @@ static int list_schedules(void) {
                 return print_json(array);
 
         schedules_print(&schedules);
+        if (args.legend)
+                note_open_jobs(/* nodes= */ NULL);
         return EXIT_DONE;
 }
 
@@ -466,21 +496,19 @@ int verb_unschedule(int argc, char **argv) {
         k = unschedule_all(bus, &schedules, argv[1], &nodes);
         if (k != EXIT_DONE)
                 return k;
-        if (args.json != JSON_OFF)
-                return print_json_string("node", argv[1]);
 
         list = nodes ? strv_join(nodes, ", ") : NULL;
-        if (!args.quiet)
+        if (args.json == JSON_OFF && !args.quiet)
                 printf("%s: %s.\n", list ?: argv[1],
                        nodes ? "no longer scheduled" : "not scheduled; nothing was changed");
-        return EXIT_DONE;
+
+        note_open_jobs(nodes ?: (char *[]){ argv[1], NULL });
+        return args.json == JSON_OFF ? EXIT_DONE : print_json_string("node", argv[1]);
 }
 
 /* ---- at the date ---- */
 
-/* Removes a schedule whose job has started. With --retry, dhetcdd removes the schedule once a job has succeeded. A
- * missed schedule stays, so that the doctor finds it. */
-static int remove_if_started(sd_bus *bus, const char *node) {
+int schedules_remove_if_started(sd_bus *bus, const char *node) {
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
         const ScheduleEntry *entry;
         int k;
@@ -516,7 +544,7 @@ static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char 
 
         printf("The run scheduled for %s already has job %s; nothing was started.\n",
                SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
-        return remove_if_started(bus, node);
+        return schedules_remove_if_started(bus, node);
 }
 
 int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node) {
@@ -561,6 +589,6 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (k != EXIT_DONE)
                 return k;
 
-        (void) remove_if_started(bus, node);
+        (void) schedules_remove_if_started(bus, node);
         return follow_job(job, since, FOLLOW_OWN);
 }

@@ -12,3 +12,7 @@ void schedules_print(const ScheduleList *schedules);
 
 /* What dhetcd-scheduled@.service does: if a date of the schedule of this node is due, its job is made and followed. */
 int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node);
+
+/* Removes a schedule whose job has started. With --retry, dhetcdd removes the schedule once a job has succeeded. A
+ * missed schedule stays, so that the doctor finds it. */
+int schedules_remove_if_started(sd_bus *bus, const char *node);

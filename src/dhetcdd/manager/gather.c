@@ -384,6 +384,7 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
 
         job_list_units(j->kind, q->nodes, &caller->requester, &units);
         job_add_units(j, units);
+        job_add_requesting_unit(j, caller->requester.unit);
 
         r = set_nodes(g, j, nodes, reterr);
         if (r < 0)

@@ -6,6 +6,7 @@
 /* The methods that start or change a job. */
 
 ManagerMethod manager_method_start_job;
+ManagerMethod manager_method_claim_job;
 ManagerMethod manager_method_cancel_job;
 ManagerMethod manager_method_stop_job;
 ManagerMethod manager_method_rollback_job;

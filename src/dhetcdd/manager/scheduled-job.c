@@ -73,6 +73,8 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, bo
         if (after_boot)
                 job_options_set(&j->record.order.options, OPTION_AFTER_BOOT, json_true());
 
+        job_add_requesting_unit(j, unit);
+
         by = requester_of(schedule, j, unit);
         r = job_enqueue(s, j, &by, reterr);
         if (r < 0)

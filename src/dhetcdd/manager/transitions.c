@@ -172,6 +172,13 @@ int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, 
         return 0;
 }
 
+static bool has_masked_unit(const JobStore *s, const Job *j) {
+        STRV_FOREACH (unit, j->record.requesting_units)
+                if (unit_is_masked(s->bus, *unit))
+                        return true;
+        return false;
+}
+
 static Job *queue_repetition(JobStore *s, Job *j) {
         const Requester by = job_order_requester(&j->record.order);
         _cleanup_(job_freep) Job *second = NULL;
@@ -179,7 +186,7 @@ static Job *queue_repetition(JobStore *s, Job *j) {
         const char *why;
         int r;
 
-        second = job_new_repetition(&s->queue, j, s->dir, &why);
+        second = job_new_repetition(&s->queue, j, s->dir, has_masked_unit(s, j), &why);
         if (!second) {
                 j->record.not_repeated = pool_strdup(&j->pool, why);
                 return NULL;

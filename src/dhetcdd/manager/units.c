@@ -11,6 +11,7 @@
 #include "protocol/deadlines.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-io.h"
+#include "systemd/unit-state.h"
 
 /* The recovery runs within this time: a whole rollback with restarts of members, and then the wait for Deephaven. */
 #define STOP_TIMEOUT_USEC (25 * 60 * USEC_PER_SEC + PROCESSES_LIMIT)
@@ -102,6 +103,12 @@ int probe_unit_message(sd_bus *bus, const char *id, const char *request, const c
         };
 
         return worker_message(bus, "probe", id, u, ret);
+}
+
+bool unit_is_masked(sd_bus *bus, const char *unit) {
+        _cleanup_free_ char *state = unit_read_property(bus, unit, "LoadState");
+
+        return streq(state, "masked");
 }
 
 static void ask_systemd(sd_bus *bus, const char *method, const char *unit) {

@@ -14,7 +14,7 @@ from test_setup import PASSWORD, SetupCase
 RULE = "/usr/share/polkit-1/rules.d/60-dhetcd.rules"
 OTHER_RULE = "/etc/polkit-1/rules.d/50-test.rules"
 JOB, FOREIGN, NEVER = "12345678", "0badcafe", "2199-01-01 02:00:00"
-PUBLIC = {"ListJobs", "GetJob", "ListSchedules", "GetCommands"}
+PUBLIC = {"ListJobs", "GetJob", "ListSchedules", "GetCommands", "ClaimJob"}
 BUS_REFUSES = "ccess denied"
 # What a method must be called with to come as far as the question; JOB is one that is there. Else: JOB, "start", 0.
 ARGUMENTS = {

@@ -16,7 +16,7 @@ WRAP(int, main, int argc, char *argv[]) {
                 return __real_main(argc, argv);
 
         REQUIRE(job_load(DHETCD_JOBS_DIR, argv[2], &first, NULL) >= 0);
-        second = job_new_repetition(&(JobQueue){}, first, DHETCD_JOBS_DIR, &why);
+        second = job_new_repetition(&(JobQueue){}, first, DHETCD_JOBS_DIR, /* unit_masked= */ false, &why);
         model_tell(json_pack("{so? ss?}", "second", second ? job_to_json(second) : NULL, "why", why));
         return EXIT_SUCCESS;
 }
