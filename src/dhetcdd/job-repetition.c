@@ -4,56 +4,29 @@
 
 #include "basic/config.h"
 
-static const char *find_recovery_obstacle(const RepetitionFacts *facts) {
-        const RecoveryNote *recovery = facts->notes->recovery;
-
-        if (facts->taken_over || facts->notes->takeover || facts->notes->ended_by)
-                return "another host or job has ended it";
-        if (!recovery)
-                return "its recovery has not recorded the state of the site";
-        if (recovery->worker_stopped)
-                return "somebody has stopped its worker";
-        if (recovery->was_stuck)
-                return "it was stuck, and a person may have taken charge";
-        if (recovery->removed_member)
-                return "it has already removed the old member";
-        if (recovery->left_out)
-                return "its recovery has left out an unreachable host";
-        if (recovery->upgrade)
-                return "it may have been an upgrade of Deephaven";
-        if (recovery->may_not_start)
-                return "it was not allowed to start Deephaven's services";
-        if (facts->now > recovery->repeat_until)
-                return "too little of the maintenance window is left";
-        return NULL;
-}
-
-static const char *find_obstacle(const RepetitionFacts *facts) {
-        const JobOptions *options = facts->options;
-
-        if (facts->stopped)
-                return "somebody has stopped or canceled it";
-        if (facts->unit_masked)
-                return UNIT_IS_MASKED;
-        if (options->repeats)
-                return "it is itself a repetition";
-        if (facts->other_job)
-                return OTHER_JOB_REQUESTED;
-        if (options->installer_dir && facts->turned_off)
-                return "RepeatAfterOutage=no is set";
-        if (options->ssh_agent && streq(facts->notes->interrupted, INTERRUPTED_HOST))
-                return "it needs an ssh agent from before the boot";
-        return find_recovery_obstacle(facts);
-}
-
-bool repetition_is_due(const RepetitionFacts *facts, const char **ret_why) {
-        const RecoveryNote *recovery = facts->notes->recovery;
+bool repetition_is_due(ActFacts facts, const JobRecord *record, const JobNotes *notes, uint64_t now,
+                       const char **ret_why) {
+        const RecoveryNote *recovery = notes->recovery ?: &(RecoveryNote){};
+        const JobOptions *options = &record->order.options;
 
         *ret_why = NULL;
-        if (!facts->notes->interrupted || (recovery && recovery->complete))
+        if (!notes->interrupted || recovery->complete)
                 return false;
 
-        *ret_why = find_obstacle(facts);
+        facts.may_be_taken_over = record->taken_over_from || notes->takeover || notes->ended_by;
+        facts.worker_stopped = recovery->worker_stopped;
+        facts.was_stuck = recovery->was_stuck;
+        facts.stopped = record->stopped || record->cancel;
+        facts.is_repetition = options->repeats;
+        facts.recovery_unknown = !notes->recovery;
+        facts.removed_member = recovery->removed_member;
+        facts.left_out = recovery->left_out;
+        facts.may_not_start = recovery->may_not_start;
+        facts.lost_agent = options->ssh_agent && streq(notes->interrupted, INTERRUPTED_HOST);
+        facts.window_used = now > recovery->repeat_until;
+        facts.keeps_version = fact_of(!recovery->upgrade);
+
+        *ret_why = act_find_repeat_obstacle(&facts);
         return !*ret_why;
 }
 
@@ -72,17 +45,13 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, b
 
         txn_load_notes(jobs_dir, j->id, job_notes_type(), &pool, &notes);
 
-        const RepetitionFacts facts = {
-                .options = &j->record.order.options,
-                .notes = &notes,
-                .stopped = j->record.stopped || j->record.cancel,
+        const ActFacts facts = {
                 .unit_masked = unit_masked,
-                .taken_over = j->record.taken_over_from,
                 .other_job = has_other_change(q, j),
-                .turned_off = config_load(NULL, &config, NULL, NULL) >= 0 && !config->install_repeats,
-                .now = now_real(),
+                .turned_off = j->record.order.options.installer_dir && config_load(NULL, &config, NULL, NULL) >= 0 &&
+                              !config->install_repeats,
         };
-        if (!repetition_is_due(&facts, ret_why))
+        if (!repetition_is_due(facts, &j->record, &notes, now_real(), ret_why))
                 return NULL;
 
         if (job_new(j->kind, j->record.order.nodes, &j->record.order.options, j->record.order.uid, &second) < 0) {

@@ -51,6 +51,6 @@ dhetcdd_sources = files(
 )
 executable('dhetcdd', dhetcdd_sources,
   c_args : bus_args + path_args,
-  dependencies : [traits, remote, guidance, txn],
+  dependencies : [traits, may_act, remote, guidance, txn],
   install : true,
   install_dir : libexec)

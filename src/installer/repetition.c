@@ -12,6 +12,7 @@
 #include "start-rules.h"
 #include "services/first-job.h"
 #include "services/hands-off.h"
+#include "services/may-act.h"
 #include "site/state.h"
 
 /* Returns the SHA-256 of the installer's cluster.cnf, or NULL if the job has no such file or cannot read it. */
@@ -98,27 +99,23 @@ static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, siz
         const char *edited = digest_edited_cnf(w, buffer);
 
         if (!recovery)
-                return "the log of the interrupted job cannot be read";
-        if (history_has_changed(w, recovery))
-                return "another job has changed the cluster since the recovery";
-        if (!streq(installed, recovery->installed_cnf))
-                return CNF_INSTALLED " has changed since the recovery";
-        if (installer_dir(w) && (!edited || !streq(edited, expected_edited_cnf(w))))
-                return "the installer's " CNF_FILE " has changed since the recovery";
+                return act_find_reason_to_give_up(&(ActFacts){ .recovery_unknown = true });
+
+        ActFacts facts = {
+                .history_changed = history_has_changed(w, recovery),
+                .installed_cnf_changed = !streq(installed, recovery->installed_cnf),
+                .edited_cnf_changed = installer_dir(w) && (!edited || !streq(edited, expected_edited_cnf(w))),
+                .window_used = now_real() > recovery->repeat_until,
+                .run_is_awaited = deephaven_awaits_last_run(/* first_run_started= */ false,
+                                                            installation_is_unfinished(&run), hosts, n),
+                .keeps_version = fact_of(!installer_state(w)->may_upgrade),
+        };
 
         for (size_t i = 0; i < n; i++) {
-                const char *sign = first_job_find_person(first, hosts + i);
-
-                if (sign)
-                        return sign;
+                facts.foreign_installer = facts.foreign_installer || hosts[i].runs_installer;
+                facts.server_stopped = facts.server_stopped || first_job_server_was_stopped(first, hosts + i);
         }
-
-        if (installer_state(w)->may_upgrade)
-                return "the installer may install another version of Deephaven";
-        if (now_real() > recovery->repeat_until &&
-            !deephaven_awaits_last_run(/* first_run_started= */ false, installation_is_unfinished(&run), hosts, n))
-                return "too little of the maintenance window is left";
-        return NULL;
+        return act_find_reason_to_give_up(&facts);
 }
 
 const char *repetition_find_obstacle(Work *w, const DeephavenFacts *hosts, size_t n) {

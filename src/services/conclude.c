@@ -9,7 +9,7 @@
 #include "first-job.h"
 #include "hands-off.h"
 #include "inspect/installation.h"
-#include "may-start.h"
+#include "may-act.h"
 #include "protocol/job-notes.h"
 #include "restarts.h"
 #include "site/effects.h"
@@ -239,7 +239,7 @@ static int note_conclusion(Conclusion *c, bool is_final) {
 
 /* Starts the services if the facts allow that, and otherwise only waits for those that are starting by themselves.
  * After a complete installation, monit gets its time first. `facts` is NULL if this kind of job starts nothing. */
-static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts) {
+static int start_or_await(Conclusion *c, TxnState state, const ActFacts *facts) {
         ServiceWatch *s = &c->watch;
         bool is_complete = facts && state != TXN_STUCK && installer_effects(s->work).installer_ran;
         bool may_start;
@@ -271,7 +271,7 @@ static int look_and_start(Conclusion *c, TxnState state, bool skip_silent) {
         ServiceWatch *s = &c->watch;
         Work *w = s->work;
         bool starts = s->answers.installer_ran && job_starts_services(w);
-        StartFacts facts;
+        ActFacts facts;
         int r;
 
         /* This comes first, because it waits for a terminated installer, which may still be stopping services. */
@@ -279,7 +279,7 @@ static int look_and_start(Conclusion *c, TxnState state, bool skip_silent) {
                 services_heed_stop(w);
                 start_facts_gather(w, state, &facts);
                 s->notes_running =
-                        facts.keeps_version == FACT_YES && facts.installer_ended && !start_facts_find_veto(&facts);
+                        facts.keeps_version == FACT_YES && facts.installer_ended && !act_find_start_veto(&facts);
         } else if (s->answers.installer_ran)
                 c->not_started = xstrdup("only a job that also adds the nodes starts services");
 

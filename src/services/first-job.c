@@ -50,14 +50,11 @@ void first_job_inherit_services(const Work *w, DeephavenFacts *host) {
         }
 }
 
-const char *first_job_find_person(const FirstJob *first, const DeephavenFacts *host) {
-        if (host->runs_installer)
-                return "somebody else is running the installer";
-
+bool first_job_server_was_stopped(const FirstJob *first, const DeephavenFacts *host) {
         FOREACH_ITEM (process, host, processes)
                 if (process_rank(process->name) == RANK_CONFIGURATION && process->stopped &&
                     find_earlier(first, host->host, process->name) &&
                     !was_left_stopped(first, host->host, process->name))
-                        return "somebody has stopped the configuration server";
-        return NULL;
+                        return true;
+        return false;
 }

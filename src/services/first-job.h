@@ -17,5 +17,5 @@ const FirstJob *first_job_load(const Work *w);
  * nothing unless the job is a repetition. */
 void first_job_inherit_services(const Work *w, DeephavenFacts *host);
 
-/* Returns what shows that a person has taken charge of the host, as a clause that follows "because", or NULL. */
-const char *first_job_find_person(const FirstJob *first, const DeephavenFacts *host);
+/* Returns whether somebody other than the first job's installer has stopped the host's configuration server. */
+bool first_job_server_was_stopped(const FirstJob *first, const DeephavenFacts *host);

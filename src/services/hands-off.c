@@ -4,12 +4,10 @@
 
 #include "basic/names.h"
 #include "engine/notes.h"
+#include "may-act.h"
 #include "site/effects.h"
 #include "site/state.h"
 #include "systemd/host-state.h"
-
-#define RECOVERY_DELAY_MAX (3 * 3600 * USEC_PER_SEC)
-#define WORKER_WAS_STOPPED "somebody has stopped the job's worker"
 
 const char *services_start_is_forbidden(const Work *w) {
         return installer_state(w)->start_forbidden ?: NOTES(w, install_notes).start_forbidden;
@@ -36,28 +34,29 @@ bool worker_is_being_stopped(Work *w) {
         return work_is_interrupted(w) || (unit_is_being_stopped(unit) && !work_is_canceled_outright(w));
 }
 
-void services_heed_stop(Work *w) {
-        if (can_forbid_start(w) && worker_is_being_stopped(w) && !host_goes_down())
-                services_forbid_start(w, WORKER_WAS_STOPPED);
+static void record_ban(Work *w, const ActFacts *facts) {
+        const char *reason = act_find_start_ban(facts);
+
+        if (reason)
+                services_forbid_start(w, reason);
 }
 
-/* The clock may be off by a little after a boot. If it is far behind the log, the delay is unknown. */
-static bool is_recent(uint64_t usec) {
-        uint64_t now = now_real();
-
-        return (now > usec ? now - usec : usec - now) <= RECOVERY_DELAY_MAX;
+void services_heed_stop(Work *w) {
+        if (can_forbid_start(w))
+                record_ban(w, &(ActFacts){ .worker_stopped = worker_is_being_stopped(w) && !host_goes_down() });
 }
 
 void services_heed_interruption(Work *w, const TxnRecords *records) {
         if (records->n_items == 0 || txn_stuck_since(w->transaction) > 0)
                 return;
 
-        /* systemd sets SERVICE_RESULT for the ExecStopPost= command. The worker's unit has no timeout other than that
-         * of a stop, so "timeout" means that somebody has stopped the unit. */
-        if (streq(getenv("SERVICE_RESULT"), "timeout") && !work_is_canceled(w) && !host_goes_down())
-                services_forbid_start(w, WORKER_WAS_STOPPED);
+        const ActFacts facts = {
+                /* systemd sets SERVICE_RESULT for the ExecStopPost= command. The worker's unit has no timeout other
+                 * than that of a stop, so "timeout" means that somebody has stopped the unit. */
+                .worker_stopped =
+                        streq(getenv("SERVICE_RESULT"), "timeout") && !work_is_canceled(w) && !host_goes_down(),
+                .unattended_usec = act_time_since((uint64_t) records->items[records->n_items - 1].time, now_real()),
+        };
 
-        if (!is_recent((uint64_t) records->items[records->n_items - 1].time))
-                services_forbid_start(w, "the job was recovered more than three hours after its interruption, and a "
-                                         "person may have taken charge");
+        record_ban(w, &facts);
 }

@@ -7,12 +7,14 @@ services_sources = files(
   'first-job.c',
   'hands-off.c',
   'login.c',
-  'may-start.c',
   'restarts.c',
   'start-facts.c',
   'start.c',
   'watch.c',
 )
+# dhetcdd shares these rules, but none of the rest.
+may_act = declare_dependency(
+  link_with : static_library('may-act', 'may-act.c', c_args : path_args, dependencies : protocol))
 services = declare_dependency(
   link_with : static_library('services', services_sources, c_args : path_args, dependencies : site),
-  dependencies : site)
+  dependencies : [may_act, site])

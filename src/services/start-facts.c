@@ -12,7 +12,7 @@
 #include "engine/recover/takeover.h"
 #include "engine/retry.h"
 #include "hands-off.h"
-#include "may-start.h"
+#include "may-act.h"
 #include "site/member-query.h"
 #include "site/program.h"
 #include "site/state.h"
@@ -54,11 +54,11 @@ static bool install_await_end(Work *w) {
 
 /* Gathers the facts that need no answer from etcd. With `foresees`, the step has yet to fail, and the installer may
  * have yet to be ended. */
-static void gather_job_facts(Work *w, TxnState state, bool foresees, StartFacts *ret) {
-        *ret = (StartFacts){
+static void gather_job_facts(Work *w, TxnState state, bool foresees, ActFacts *ret) {
+        *ret = (ActFacts){
                 .may_be_taken_over = installer_state(w)->may_be_taken_over,
                 .forbidden = services_start_is_forbidden(w),
-                .interrupted = work_is_interrupted(w),
+                .exiting = work_is_interrupted(w),
                 .was_stuck = txn_stuck_since(w->transaction) > 0,
                 .undecided = !foresees && !txn_is_decided(w->transaction),
                 .keeps_version = fact_of(install_reinstalls_for(w) != 0),
@@ -66,24 +66,24 @@ static void gather_job_facts(Work *w, TxnState state, bool foresees, StartFacts 
                 .rolled_back = state == TXN_ROLLED_BACK,
                 .all_serve = fact_of(!NOTES(w, job_notes).etcd_trouble),
         };
-        if (!start_facts_find_veto(ret))
+        if (!act_find_start_veto(ret))
                 ret->installer_ended = foresees || install_await_end(w);
 }
 
 const char *start_find_obstacle_without_etcd(Work *w, TxnState state) {
-        StartFacts facts;
+        ActFacts facts;
 
         services_heed_stop(w);
         gather_job_facts(w, state, /* foresees= */ false, &facts);
         if (!facts.installer_ended)
-                return start_facts_find_veto(&facts) ?: INSTALLER_MAY_STILL_RUN;
+                return act_find_start_veto(&facts) ?: INSTALLER_MAY_STILL_RUN;
 
         /* Somebody may have stopped the worker during the wait for the installer's commands. */
         services_heed_stop(w);
         return services_start_is_forbidden(w);
 }
 
-static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
+static void gather(Work *w, TxnState state, bool foresees, ActFacts *ret) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *before = installer_state(w)->members_before;
@@ -101,25 +101,36 @@ static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
         if (state == TXN_STUCK && others_were_asked(w) && takeover_was_lost(w) > 0)
                 ret->may_be_taken_over = installer_state(w)->may_be_taken_over = true;
 
-        ret->interrupted = work_is_interrupted(w);
+        ret->exiting = work_is_interrupted(w);
         ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : install_reinstalls_for(w)));
         ret->same_members = fact_of(before && members_are_same(before, members));
 }
 
-void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
+void start_facts_gather(Work *w, TxnState state, ActFacts *ret) {
         gather(w, state, /* foresees= */ false, ret);
+}
+
+bool processes_may_start(const ActFacts *facts, const Comparison *hosts, char **ret_why) {
+        const char *obstacle = act_find_start_obstacle(facts);
+
+        if (obstacle) {
+                *ret_why = xstrdup(obstacle);
+                return false;
+        }
+
+        return versions_are_as_before(hosts, /* reinstalls= */ facts->keeps_version == FACT_YES, ret_why);
 }
 
 bool services_could_be_started(Work *w) {
         _cleanup_(service_watch_done) ServiceWatch s = {};
         _cleanup_free_ char *why = NULL;
-        StartFacts facts;
+        ActFacts facts;
 
         if (!job_starts_services(w))
                 return false;
 
         gather(w, TXN_FAILED, /* foresees= */ true, &facts);
-        if (start_facts_find_veto(&facts))
+        if (act_find_start_veto(&facts))
                 return false;
 
         service_watch_open(w, &s);

@@ -14,7 +14,7 @@ typedef struct InstallerState {
         bool may_upgrade;        /* the installer is not known to install the current version of Deephaven */
         EtcdMembers *members_before; /* the member list before the installer; NULL in a recovery */
 
-        /* Whether this worker may start Deephaven's services; see services/may-start.h. */
+        /* Whether this worker may start Deephaven's services; see services/may-act.h. */
         bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
         const char *start_forbidden; /* see services_forbid_start() */
         bool start_refused;          /* processes_may_start() has returned false when it was last asked */

@@ -17,7 +17,7 @@ if not get_option('tests').disabled() and python.found() and cc.sizeof('long') =
     'worker/certificate-cache.c', 'worker/daemon.c', 'worker/model.c', 'worker/system.c',
     objects : dhetcd_worker.extract_all_objects(recursive : false),
     link_with : static_library('simulated-daemon', '../../src/dhetcdd/job.c', '../../src/dhetcdd/job-repetition.c',
-      dependencies : [traits, txn]),
+      dependencies : [traits, may_act, txn]),
     link_args : simulation_args,
     dependencies : kinds)
 

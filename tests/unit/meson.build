@@ -82,7 +82,7 @@ else
       declare_dependency(link_args : '-Wl,--wrap=clock_gettime,--wrap=sleep_or_cancel,--wrap=host_goes_down')]],
     'record' : [[], basic],
     'record-format' : [[], [txn, disk]],
-    'repetition' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-repetition.c'], [traits, txn]],
+    'repetition' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-repetition.c'], [traits, may_act, txn]],
     'start-rules' : [['../../src/installer/start-rules.c'], protocol],
     'restart-need' : [['../../src/dhetcdd/account-deephaven.c', 'view-fixture.c'], hooks],
     'restore-program' : [[], disk],

@@ -7,7 +7,7 @@
 #include "dhetcdd/old-formats/old-job.h"
 #include "services/compare.h"
 #include "services/login.h"
-#include "services/may-start.h"
+#include "services/start-facts.h"
 #include "systemd/scheduled-shutdown.h"
 #include "protocol/deadlines.h"
 #include "guidance/next-steps-text.h"
@@ -509,7 +509,7 @@ static void test_shutdown_file(void **state) {
 }
 
 /* The first host keeps version /1. `second` is the answer of another host, which ran a service with that version. */
-static bool may_start(const StartFacts *facts, DeephavenFacts second) {
+static bool may_start(const ActFacts *facts, DeephavenFacts second) {
         DeephavenProcess process = { .name = "db_query_server", .running = true };
         const DeephavenFacts host = { .host = "h", .version = "/1", .processes = &process, .n_processes = 1 };
         const DeephavenFacts before[] = { host, host }, now[] = { host, second };
@@ -520,7 +520,7 @@ static bool may_start(const StartFacts *facts, DeephavenFacts second) {
         return result;
 }
 
-static void assert_start_needs(StartFacts *facts, Fact *fact) {
+static void assert_start_needs(ActFacts *facts, Fact *fact) {
         const DeephavenFacts same = { .version = "/1" };
 
         *fact = FACT_UNKNOWN;
@@ -531,16 +531,16 @@ static void assert_start_needs(StartFacts *facts, Fact *fact) {
         assert_true(may_start(facts, same));
 }
 
-static void assert_start_depends_on(StartFacts *facts, bool *flag) {
+static void assert_start_depends_on(ActFacts *facts, bool *flag) {
         *flag = !*flag;
         assert_false(may_start(facts, (DeephavenFacts){ .version = "/1" }));
         *flag = !*flag;
 }
 
-static void assert_common_conditions(StartFacts *facts) {
+static void assert_common_conditions(ActFacts *facts) {
         assert_start_needs(facts, &facts->quorum);
         assert_start_depends_on(facts, &facts->installer_ended);
-        assert_start_depends_on(facts, &facts->interrupted);
+        assert_start_depends_on(facts, &facts->exiting);
         assert_start_depends_on(facts, &facts->was_stuck);
         assert_start_depends_on(facts, &facts->undecided);
         assert_start_depends_on(facts, &facts->may_be_taken_over);
@@ -555,12 +555,12 @@ static void assert_common_conditions(StartFacts *facts) {
 
 static void test_start_after_reinstallation(void **state) {
         for (int rolled_back = 0; rolled_back <= 1; rolled_back++) {
-                StartFacts facts = { .rolled_back = rolled_back,
-                                     .installer_ended = true,
-                                     .keeps_version = FACT_YES,
-                                     .quorum = FACT_YES,
-                                     .same_members = FACT_NO,
-                                     .all_serve = FACT_NO };
+                ActFacts facts = { .rolled_back = rolled_back,
+                                   .installer_ended = true,
+                                   .keeps_version = FACT_YES,
+                                   .quorum = FACT_YES,
+                                   .same_members = FACT_NO,
+                                   .all_serve = FACT_NO };
 
                 assert_common_conditions(&facts);
                 assert_start_needs(&facts, &facts.keeps_version);
@@ -572,11 +572,11 @@ static void test_start_after_reinstallation(void **state) {
 }
 
 static void test_start_after_possible_upgrade(void **state) {
-        StartFacts facts = { .rolled_back = true,
-                             .installer_ended = true,
-                             .quorum = FACT_YES,
-                             .same_members = FACT_YES,
-                             .all_serve = FACT_YES };
+        ActFacts facts = { .rolled_back = true,
+                           .installer_ended = true,
+                           .quorum = FACT_YES,
+                           .same_members = FACT_YES,
+                           .all_serve = FACT_YES };
 
         assert_common_conditions(&facts);
         assert_start_needs(&facts, &facts.all_serve);

@@ -8,8 +8,10 @@
 
 typedef struct Case {
         const char *why; /* a part of the reason; NULL if the job is repeated */
-        RepetitionFacts facts;
+        ActFacts facts;
+        JobRecord record;
         JobOptions options;
+        uint64_t now;
         JobNotes notes;
         RecoveryNote recovery;
 } Case;
@@ -19,26 +21,25 @@ static bool decide(Case c, const char **ret_why) {
         c.recovery.repeat_until = HALF_OF_WINDOW;
         c.notes.interrupted = c.notes.interrupted ?: INTERRUPTED_WORKER;
         c.notes.recovery = &c.recovery;
-        c.facts.options = &c.options;
-        c.facts.notes = &c.notes;
-        return repetition_is_due(&c.facts, ret_why);
+        c.record.order.options = c.options;
+        return repetition_is_due(c.facts, &c.record, &c.notes, c.now, ret_why);
 }
 
 static void test_interrupted_job(void **state) {
         const Case cases[] = {
                 { NULL },
                 { NULL, .notes.interrupted = INTERRUPTED_HOST },
-                { NULL, .facts.now = HALF_OF_WINDOW },
-                { NULL, .facts.turned_off = true },
+                { NULL, .now = HALF_OF_WINDOW },
                 { NULL, .options.ssh_agent = "/tmp/agent" },
-                { "window", .facts.now = HALF_OF_WINDOW + 1 },
+                { "window", .now = HALF_OF_WINDOW + 1 },
                 { "RepeatAfterOutage=no", .facts.turned_off = true, .options.installer_dir = "/opt/installer" },
                 { "ssh agent", .options.ssh_agent = "/tmp/agent", .notes.interrupted = INTERRUPTED_HOST },
-                { "stopped or canceled", .facts.stopped = true },
+                { "stopped or canceled", .record.stopped = true },
+                { "stopped or canceled", .record.cancel = true },
                 { "masked", .facts.unit_masked = true },
                 { "itself a repetition", .options.repeats = "0123abcd" },
                 { "requested another job", .facts.other_job = true },
-                { "another host", .facts.taken_over = true },
+                { "another host", .record.taken_over_from = "10.0.0.2" },
                 { "another host", .notes.takeover = &(TakeoverNote){ .by = "10.0.0.2" } },
                 { "another host", .notes.ended_by = "4567cdef" },
                 { "stopped its worker", .recovery.worker_stopped = true },
@@ -61,7 +62,7 @@ static void test_no_reason_is_given_unless_expected(void **state) {
         const JobNotes failed_by_itself = { .recovery = &(RecoveryNote){ .repeat_until = HALF_OF_WINDOW } };
         const char *why;
 
-        assert_false(repetition_is_due(&(RepetitionFacts){ &(JobOptions){}, &failed_by_itself }, &why));
+        assert_false(repetition_is_due((ActFacts){}, &(JobRecord){}, &failed_by_itself, 0, &why));
         assert_null(why);
 
         assert_false(decide((Case){ .recovery.complete = true }, &why));
@@ -72,7 +73,7 @@ static void test_missing_note_allows_nothing(void **state) {
         const JobNotes notes = { .interrupted = INTERRUPTED_WORKER };
         const char *why;
 
-        assert_false(repetition_is_due(&(RepetitionFacts){ &(JobOptions){}, &notes }, &why));
+        assert_false(repetition_is_due((ActFacts){}, &(JobRecord){}, &notes, 0, &why));
         assert_non_null(why);
 }
 
