@@ -16,6 +16,7 @@ bool repetition_is_due(ActFacts facts, const JobRecord *record, const JobNotes *
         facts.may_be_taken_over = record->taken_over_from || notes->takeover || notes->ended_by;
         facts.worker_stopped = recovery->worker_stopped;
         facts.was_stuck = recovery->was_stuck;
+        facts.unattended_usec = act_time_since(notes->interrupted_usec, now);
         facts.stopped = record->stopped || record->cancel;
         facts.is_repetition = options->repeats;
         facts.recovery_unknown = !notes->recovery;

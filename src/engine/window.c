@@ -104,9 +104,14 @@ int window_arm(const Work *w) {
         return 0;
 }
 
-void window_note_interruption(Work *w, const char *cause) {
-        if (w->request->options.deadline > 0 && job_adds_members(w->request->kind))
-                (void) (NOTE(w, job_notes, interrupted, cause, NULL) < 0);
+void window_note_interruption(Work *w, const char *cause, uint64_t usec) {
+        if (w->request->options.deadline == 0 || !job_adds_members(w->request->kind))
+                return;
+
+        /* If the recovery is interrupted too, the first interruption counts. */
+        if (NOTES(w, job_notes).interrupted_usec == 0)
+                (void) (NOTE(w, job_notes, interrupted_usec, usec, NULL) < 0);
+        (void) (NOTE(w, job_notes, interrupted, cause, NULL) < 0);
 }
 
 int work_fail_given_up(const Work *w, Error **reterr) {

@@ -25,8 +25,8 @@ int window_check_start(Work *w, Error **reterr) _must_check_;
 int window_arm(const Work *w) _must_check_;
 
 /* Records what has interrupted the job, if it is of a type that is repeated within its window. `cause` is as in
- * JobNotes.interrupted. */
-void window_note_interruption(Work *w, const char *cause);
+ * JobNotes.interrupted, and `usec` is when the job was last known to be running. */
+void window_note_interruption(Work *w, const char *cause, uint64_t usec);
 
 /* Returns -ECANCELED, with Work.given_up as the cause. */
 int work_fail_given_up(const Work *w, Error **reterr) _must_check_;

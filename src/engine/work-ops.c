@@ -197,7 +197,7 @@ static void log_phase(Work *w, const TxnReport *report) {
 static void report(Work *w, const TxnReport *report) {
         /* During a shutdown, a step may fail with any error, because the services that it needs are stopping too. */
         if (report->phase == TXN_PHASE_FAILED && w->stop_fd >= 0 && host_goes_down())
-                window_note_interruption(w, INTERRUPTED_HOST);
+                window_note_interruption(w, INTERRUPTED_HOST, now_real());
 
         /* A preview stops the transaction by failing its examination, although no check has failed. */
         if (report->phase == TXN_PHASE_FAILED && NOTES(w, job_notes).preview)

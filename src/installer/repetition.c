@@ -102,6 +102,7 @@ static const char *find_obstacle(const Work *w, const DeephavenFacts *hosts, siz
                 return act_find_reason_to_give_up(&(ActFacts){ .recovery_unknown = true });
 
         ActFacts facts = {
+                .unattended_usec = act_time_since(first->job.interrupted_usec, now_real()),
                 .history_changed = history_has_changed(w, recovery),
                 .installed_cnf_changed = !streq(installed, recovery->installed_cnf),
                 .edited_cnf_changed = installer_dir(w) && (!edited || !streq(edited, expected_edited_cnf(w))),

@@ -248,6 +248,7 @@ typedef struct JobNotes {
         size_t n_voter_history;
         const char *crash;       /* how a worker has crashed, as in "crashed with signal SEGV" */
         const char *interrupted; /* what has ended a job that may be repeated: INTERRUPTED_WORKER or INTERRUPTED_HOST */
+        uint64_t interrupted_usec; /* the last sign of life before that; never set up to release 2.1.0 */
         const RecoveryNote *recovery;
         const TakeoverNote *takeover;
         const char *ended_by; /* the rescue or restore of another host that has ended the job */

@@ -35,7 +35,7 @@ bool worker_is_being_stopped(Work *w) {
 }
 
 static void record_ban(Work *w, const ActFacts *facts) {
-        const char *reason = act_find_start_ban(facts);
+        const char *reason = act_find_person(facts);
 
         if (reason)
                 services_forbid_start(w, reason);

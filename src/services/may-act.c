@@ -8,26 +8,29 @@
 #define UNATTENDED_MAX (3 * 3600 * USEC_PER_SEC)
 #define WINDOW_IS_USED "too little of the maintenance window is left"
 
-/* ---- starting services ---- */
-
-const char *act_find_start_ban(const ActFacts *facts) {
+const char *act_find_person(const ActFacts *facts) {
+        if (facts->may_be_taken_over)
+                return "another host or job has taken the job over, or may have";
         if (facts->worker_stopped)
                 return "somebody has stopped the job's worker";
+        if (facts->was_stuck)
+                return "the job was reported as stuck earlier, and a person may have taken charge";
         if (facts->unattended_usec > UNATTENDED_MAX)
-                return "the job was recovered more than three hours after its interruption, and a person may have "
-                       "taken charge";
+                return "the job was interrupted more than three hours earlier, and a person may have taken charge";
         return NULL;
 }
 
+/* ---- starting services ---- */
+
 const char *act_find_start_veto(const ActFacts *facts) {
-        if (facts->may_be_taken_over)
-                return "another host has taken the job over, or may have";
+        const char *person = act_find_person(facts);
+
+        if (person)
+                return person;
         if (facts->forbidden)
                 return facts->forbidden;
         if (facts->exiting)
                 return "the job was interrupted";
-        if (facts->was_stuck)
-                return "the job was reported as stuck earlier, and a person may have taken charge";
         if (facts->undecided)
                 return "the job is stuck, and may still be either completed or rolled back";
         if (facts->keeps_version == FACT_YES)
@@ -62,6 +65,8 @@ const char *act_find_start_obstacle(const ActFacts *facts) {
 /* ---- repeating a job ---- */
 
 const char *act_find_repeat_obstacle(const ActFacts *facts) {
+        const char *person = act_find_person(facts);
+
         if (facts->stopped)
                 return "somebody has stopped or canceled it";
         if (facts->unit_masked)
@@ -74,14 +79,10 @@ const char *act_find_repeat_obstacle(const ActFacts *facts) {
                 return "RepeatAfterOutage=no is set";
         if (facts->lost_agent)
                 return "it needs an ssh agent from before the boot";
-        if (facts->may_be_taken_over)
-                return "another host or job has ended it";
+        if (person)
+                return person;
         if (facts->recovery_unknown)
                 return "its recovery has not recorded the state of the site";
-        if (facts->worker_stopped)
-                return "somebody has stopped its worker";
-        if (facts->was_stuck)
-                return "it was stuck, and a person may have taken charge";
         if (facts->removed_member)
                 return "it has already removed the old member";
         if (facts->left_out)
@@ -96,8 +97,12 @@ const char *act_find_repeat_obstacle(const ActFacts *facts) {
 }
 
 const char *act_find_reason_to_give_up(const ActFacts *facts) {
+        const char *person = act_find_person(facts);
+
         if (facts->recovery_unknown)
                 return "the log of the interrupted job cannot be read";
+        if (person)
+                return person;
         if (facts->history_changed)
                 return "another job has changed the cluster since the recovery";
         if (facts->installed_cnf_changed)

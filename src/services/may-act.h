@@ -55,8 +55,8 @@ static inline uint64_t act_time_since(uint64_t interruption, uint64_t now) {
         return now > interruption ? now - interruption : interruption - now;
 }
 
-/* Returns why no worker of the job may start a service from now on. The caller records the result as `forbidden`. */
-const char *act_find_start_ban(const ActFacts *facts);
+/* Returns why a person may have taken charge of the site. That rules out each of the actions below. */
+const char *act_find_person(const ActFacts *facts);
 
 /* Returns why no service may be started, whatever the installer, etcd and the hosts report. Those facts take time to
  * gather, and need not be set for this function. */

@@ -4,7 +4,8 @@
 
 #include "dhetcdd/job-repetition.h"
 
-#define HALF_OF_WINDOW 1000U
+#define HOUR (3600 * USEC_PER_SEC)
+#define HALF_OF_WINDOW HOUR
 
 typedef struct Case {
         const char *why; /* a part of the reason; NULL if the job is repeated */
@@ -18,7 +19,7 @@ typedef struct Case {
 
 /* Completes the case to a job whose worker has crashed, and whose recovery has finished. */
 static bool decide(Case c, const char **ret_why) {
-        c.recovery.repeat_until = HALF_OF_WINDOW;
+        c.recovery.repeat_until = c.recovery.repeat_until ?: HALF_OF_WINDOW;
         c.notes.interrupted = c.notes.interrupted ?: INTERRUPTED_WORKER;
         c.notes.recovery = &c.recovery;
         c.record.order.options = c.options;
@@ -32,6 +33,9 @@ static void test_interrupted_job(void **state) {
                 { NULL, .now = HALF_OF_WINDOW },
                 { NULL, .options.ssh_agent = "/tmp/agent" },
                 { "window", .now = HALF_OF_WINDOW + 1 },
+                { NULL, .now = 3 * HOUR, .recovery.repeat_until = 10 * HOUR },
+                { "three hours", .now = 3 * HOUR + 1, .recovery.repeat_until = 10 * HOUR },
+                { "three hours", .notes.interrupted_usec = 4 * HOUR }, /* The clock is behind after the boot. */
                 { "RepeatAfterOutage=no", .facts.turned_off = true, .options.installer_dir = "/opt/installer" },
                 { "ssh agent", .options.ssh_agent = "/tmp/agent", .notes.interrupted = INTERRUPTED_HOST },
                 { "stopped or canceled", .record.stopped = true },
@@ -42,7 +46,7 @@ static void test_interrupted_job(void **state) {
                 { "another host", .record.taken_over_from = "10.0.0.2" },
                 { "another host", .notes.takeover = &(TakeoverNote){ .by = "10.0.0.2" } },
                 { "another host", .notes.ended_by = "4567cdef" },
-                { "stopped its worker", .recovery.worker_stopped = true },
+                { "stopped the job's worker", .recovery.worker_stopped = true },
                 { "stuck", .recovery.was_stuck = true },
                 { "removed the old member", .recovery.removed_member = true },
                 { "left out", .recovery.left_out = true },
@@ -77,11 +81,31 @@ static void test_missing_note_allows_nothing(void **state) {
         assert_non_null(why);
 }
 
+static void test_person_rules_out_every_action(void **state) {
+        const ActFacts allowed = { .installer_ended = true, .keeps_version = FACT_YES, .quorum = FACT_YES };
+        ActFacts cases[] = { allowed, allowed, allowed, allowed };
+
+        assert_null(act_find_start_obstacle(&allowed));
+        assert_null(act_find_repeat_obstacle(&allowed));
+        assert_null(act_find_reason_to_give_up(&allowed));
+
+        cases[0].may_be_taken_over = true;
+        cases[1].worker_stopped = true;
+        cases[2].was_stuck = true;
+        cases[3].unattended_usec = 4 * HOUR;
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                assert_non_null(act_find_start_obstacle(cases + i));
+                assert_non_null(act_find_repeat_obstacle(cases + i));
+                assert_non_null(act_find_reason_to_give_up(cases + i));
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_interrupted_job),
                 cmocka_unit_test(test_no_reason_is_given_unless_expected),
                 cmocka_unit_test(test_missing_note_allows_nothing),
+                cmocka_unit_test(test_person_rules_out_every_action),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

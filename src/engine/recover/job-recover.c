@@ -149,7 +149,8 @@ static void note_interruption(Work *w, const TxnRecords *records) {
         if (txn_find_newest(records, TXN_RECORD_FAILED) && !NOTES(w, job_notes).interrupted)
                 return;
 
-        window_note_interruption(w, by_host ? INTERRUPTED_HOST : INTERRUPTED_WORKER);
+        window_note_interruption(w, by_host ? INTERRUPTED_HOST : INTERRUPTED_WORKER,
+                                 records->n_items > 0 ? (uint64_t) records->items[records->n_items - 1].time : 0);
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {

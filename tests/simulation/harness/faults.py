@@ -140,12 +140,15 @@ def stay_off(network: Network, call: Call) -> Json:
 
 def may_stay_off(site: Site, call: Call) -> bool:
     is_first_run = site.scenario.stops_etcd and call.stage == "install"
+    if site.scenario == SCENARIOS["grow-all-day"]:
+        return call.service != "disk"
     return call.is_installer_phase() and (site.scenario.bare or is_first_run)
 
 
 def may_precede_obstacle(site: Site, call: Call) -> bool:
     """repetition.py decides what happens between the two jobs."""
-    return site.scenario == SCENARIOS["grow"] and call.method == "copy" and not site.etcd.outage.since
+    is_chosen = site.scenario in (SCENARIOS["grow"], SCENARIOS["grow-all-day"])
+    return is_chosen and call.method == "copy" and not site.etcd.outage.since
 
 
 def lose_last_server(network: Network, call: Call) -> Json:
@@ -331,7 +334,7 @@ FAULTS = {
     "crash-for-hours": Fault("signal", may_stay_off, stay_off, SIGKILL),
     "crash-host-late": Fault("signal", may_precede_obstacle, lose_last_server, SIGKILL),
     **{f"crash-{when}-{obstacle}": Fault("signal", may_precede_obstacle, signal=SIGKILL)
-       for when in ("then", "later") for obstacle in ("edit", "install", "run", "stop", "wait")},
+       for when in ("then", "later") for obstacle in ("edit", "install", "run", "stop", "wait", "hours")},
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
     "crash-member-stops": Fault("signal", lambda site, call: call.starts_member(), stop_member, SIGKILL),

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from model import SECOND, Json, Violation, address_of, local, require
-from model.site import WINDOW, Site
+from model.site import Site
 
 from .calls import Call, identify
 from .faults import FAULTS, NO_FAULT, Kind
@@ -103,8 +103,8 @@ class Job:
         if self.site.scenario.dead and self.site.scenario.installs:
             options["all-roles"] = True
         if self.site.scenario.scheduled:
-            self.window_end = self.site.etcd.now + WINDOW
-            options |= {"scheduled-for": "Sat 02:00", "window": WINDOW, "deadline": self.window_end}
+            self.window_end = self.site.etcd.now + self.site.scenario.window
+            options |= {"scheduled-for": "Sat 02:00", "window": self.site.scenario.window, "deadline": self.window_end}
         return options
 
     def follow(self, worker: Worker) -> None:

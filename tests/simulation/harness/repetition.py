@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from model import SECOND, Json, installer, local, require, rules
 from model.deephaven import START_ORDER
-from model.site import WINDOW, Site
+from model.site import Site
 
 from . import services
 from .calls import Call
@@ -39,13 +39,17 @@ def stop_configuration_server(site: Site) -> None:
 
 
 def use_up_window(site: Site) -> None:
-    site.etcd.now += WINDOW // 2
+    site.etcd.now += site.scenario.window // 2
+
+
+def wait_four_hours(site: Site) -> None:
+    site.etcd.now += 4 * 3600 * SECOND
 
 
 # The fault crash-then-NAME makes this happen before the second job, and crash-later-NAME after its opening checks.
 OBSTACLES: dict[str, Callable[[Site], None]] = {
     "edit": edit_cnf, "install": complete_installer, "run": start_installer, "stop": stop_configuration_server,
-    "wait": use_up_window}
+    "wait": use_up_window, "hours": wait_four_hours}
 
 
 # ---- the decision ----
@@ -59,8 +63,6 @@ def decide(job: Job) -> Json:
 
 def find_exception(job: Job, outcome: str) -> str | None:
     """Returns the exception under which a job with a single crash may be left to a person."""
-    if any(hit.fault == "crash-for-hours" for hit in job.hits):
-        return "window"
     return services.find_prohibition(job, outcome)
 
 
@@ -69,6 +71,7 @@ def check_decision(job: Job, decision: Json) -> None:
         return
     faults = [hit.fault for hit in job.hits]
     require(not {"cancel", "stop", "killed"} & set(faults), "the job is repeated although a person has ended it")
+    require("crash-for-hours" not in faults, "the job is repeated hours after its interruption")
     require(any("crash" in fault for fault in faults), "the job is repeated without a crash")
     require(not any(call.method == "log-failed" for call in job.calls[:job.hits[-1].position + 1])
             or "crash" in faults[0], "the job is repeated although it had failed before the crash")
@@ -114,7 +117,7 @@ def check_second_job(first: Job, record: Json) -> str | None:
     if fault.startswith(("crash-then-", "crash-later-")):
         require(not site.installer.runs, "the second job has run the installer although it had to give up")
         require(outcome != SUCCEEDED, "the second job has given up, but reports a success")
-        return "window" if fault.endswith("-wait") else "person"
+        return {"wait": "window", "hours": "late-recovery"}.get(fault.rpartition("-")[2], "person")
     if fault == "crash-host-late":
         return "installer-failed"
 

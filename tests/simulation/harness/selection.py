@@ -89,6 +89,8 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
     if base.endswith(":silent-hour"):
         is_short = FAULTS[fault].kind == "short" and call.service == "ssh" and call.stage == "install-again"
         return each_method if is_short else None
+    if scenario == "grow-all-day":
+        return call.stage if fault.endswith("-hours") else None
     if scenario in ("grow-slow", "grow-again", "upgrade-again"):
         if fault not in ("fail", "crash"):
             return None

@@ -29,6 +29,7 @@ class Scenario(NamedTuple):
     dead: bool = False  # That member's host was lost before the job.
     etcd_dead: bool = False  # Only that member's etcd is dead, and its host answers.
     slow: bool = False  # Each installer run stays within its time limit, but the job takes more than three hours.
+    window: int = WINDOW  # of a scheduled job
     earlier_failure: str = ""  # An earlier job with the same request has failed, because its installer was killed here.
     earlier_command: int = 0  # A command of that installer goes on working for this time after its job has ended.
 
@@ -47,6 +48,7 @@ SCENARIOS = {
     "3-back-to-1": Scenario(1, 3, rollback=True),
     "5-back-to-3": Scenario(3, 5, rollback=True),
     "grow": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True),
+    "grow-all-day": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, window=10 * WINDOW),
     "grow-to-5": Scenario(3, 5, "grow", scheduled=True, lacks_etcd=True, passive_service=True),
     "grow-bare": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, bare=True, locked=True),
     "grow-monit": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, stops_monit=True, stops_etcd=True),
