@@ -30,12 +30,11 @@ const char *job_action_to_cancel(const Job *j, uid_t uid) {
 
 /* ---- requests ---- */
 
-int job_check_idle(const JobQueue *q, Error **reterr) {
+int job_check_idle(const JobQueue *q, const Job *yielding, Error **reterr) {
         const Job *ahead = job_queue_next(q);
         _cleanup_free_ char *what = NULL;
 
-        /* A repetition that gives way to a request does not block that request. */
-        if (!ahead || (ahead->record.order.options.repeats && ahead->record.not_repeated && job_queue_open(q) == 1))
+        if (!ahead || (ahead == yielding && job_queue_open(q) == 1))
                 return 0;
 
         what = job_phrase(ahead->kind->doing, ahead->record.order.nodes);
@@ -74,12 +73,13 @@ static int check_job_to_end(const JobQueue *q, const JobKind *kind, const JobOpt
         return 0;
 }
 
-int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock, Error **reterr) {
+int job_admit(const JobQueue *q, const Job *yielding, const JobKind *kind, const JobOptions *options,
+              const HostLock *lock, Error **reterr) {
         if (!kind->queues || options->no_wait) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
-                r = job_check_idle(q, &why);
+                r = job_check_idle(q, yielding, &why);
                 if (r < 0)
                         return fail(reterr, r, "%s", CAUSE(why, r),
                                     kind->queues ? advise_text("To queue the job instead, omit --no-wait") : NULL);

@@ -14,13 +14,13 @@
 const char *job_action_to_start(const JobKind *kind, const JobOptions *options);
 const char *job_action_to_cancel(const Job *j, uid_t uid);
 
-/* Returns -EBUSY if a job runs or waits. */
-int job_check_idle(const JobQueue *q, Error **reterr) _must_check_;
+/* Returns -EBUSY if a job runs or waits. `yielding` is a repetition that gives way to the request, or NULL. */
+int job_check_idle(const JobQueue *q, const Job *yielding, Error **reterr) _must_check_;
 
 /* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is
  * refused. `lock` is this host's, and has no job if the host is not locked. */
-int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock,
-              Error **reterr) _must_check_;
+int job_admit(const JobQueue *q, const Job *yielding, const JobKind *kind, const JobOptions *options,
+              const HostLock *lock, Error **reterr) _must_check_;
 
 /* Returns the stuck job for which a job of this kind is refused when its turn comes, or NULL. A stuck job is not tried
  * again while another one waits for its locks, so neither would end. */

@@ -31,10 +31,20 @@ bool repetition_is_due(ActFacts facts, const JobRecord *record, const JobNotes *
         return !*ret_why;
 }
 
+bool request_supersedes_repetition(const JobKind *kind, const JobOptions *options) {
+        bool is_preview = job_find_option(kind, "yes-i-lose-quorum") && !options->confirmed;
+
+        return job_changes_cluster(kind) && !is_preview;
+}
+
 static bool has_other_change(const JobQueue *q, const Job *j) {
-        for (size_t i = 0; i < q->n; i++)
-                if (q->jobs[i] != j && job_state_is_open(q->jobs[i]->state) && job_changes_cluster(q->jobs[i]->kind))
+        for (size_t i = 0; i < q->n; i++) {
+                const Job *other = q->jobs[i];
+
+                if (other != j && job_state_is_open(other->state) &&
+                    request_supersedes_repetition(other->kind, &other->record.order.options))
                         return true;
+        }
         return false;
 }
 

@@ -19,3 +19,6 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, b
 
 /* Returns the job that repeats `j`, or NULL. */
 Job *job_find_repetition(const JobQueue *q, const Job *j);
+
+/* Returns whether a request takes precedence over a repetition. One that changes nothing, such as a preview, does not. */
+bool request_supersedes_repetition(const JobKind *kind, const JobOptions *options);

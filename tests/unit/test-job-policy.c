@@ -58,11 +58,24 @@ static void test_admission(void **state) {
                 _cleanup_free_ Error *why = NULL;
 
                 (void) make(&q, "add", cases[i].present);
-                assert_int_equal(job_admit(&q, job_kind_from_string(cases[i].kind), &options, &lock, &why),
-                                 cases[i].result);
+                assert_int_equal(
+                        job_admit(&q, /* yielding= */ NULL, job_kind_from_string(cases[i].kind), &options, &lock, &why),
+                        cases[i].result);
                 if (cases[i].words)
                         assert_has(text_of(why), cases[i].words);
         }
+}
+
+static void test_admission_ignores_a_yielding_repetition(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        const Job *second = make(&q, "grow", JOB_RUNNING);
+        const JobKind *remove = job_kind_from_string("remove");
+
+        assert_int_equal(job_admit(&q, second, remove, &(JobOptions){}, &(HostLock){}, NULL), 0);
+        assert_int_equal(job_admit(&q, /* yielding= */ NULL, remove, &(JobOptions){}, &(HostLock){}, NULL), -EBUSY);
+
+        (void) make(&q, "backup", JOB_QUEUED);
+        assert_int_equal(job_admit(&q, second, remove, &(JobOptions){}, &(HostLock){}, NULL), -EBUSY);
 }
 
 /* A stuck job never keeps out the jobs that mend the cluster or save its data. */
@@ -335,6 +348,7 @@ static void test_stop(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_admission),
+                cmocka_unit_test(test_admission_ignores_a_yielding_repetition),
                 cmocka_unit_test(test_behind_a_stuck_job),
                 cmocka_unit_test(test_next_verb),
                 cmocka_unit_test(test_cancel),

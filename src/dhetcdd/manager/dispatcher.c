@@ -305,21 +305,27 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
         return false;
 }
 
-void dispatcher_yield(Dispatcher *d) {
+Job *dispatcher_find_yielding(const Dispatcher *d) {
         const JobQueue *q = &d->store->queue;
 
         for (size_t i = 0; i < q->n; i++) {
                 Job *j = q->jobs[i];
 
-                if (!j->record.order.options.repeats || !job_state_is_open(j->state) || j->record.revert ||
-                    j->record.recover || j->record.cancel)
-                        continue;
-                if (read_stop_facts(d->store, j).installer_started)
-                        continue;
-
-                j->record.not_repeated = OTHER_JOB_REQUESTED;
-                request_cancellation(d, j, /* spare_installer= */ j->kind->runs_installer);
+                if (j->record.order.options.repeats && job_state_is_open(j->state) && !j->record.revert &&
+                    !j->record.recover && !read_stop_facts(d->store, j).installer_started)
+                        return j;
         }
+        return NULL;
+}
+
+void dispatcher_yield(Dispatcher *d) {
+        Job *j = dispatcher_find_yielding(d);
+
+        if (!j || j->record.cancel)
+                return;
+
+        j->record.not_repeated = OTHER_JOB_REQUESTED;
+        request_cancellation(d, j, /* spare_installer= */ j->kind->runs_installer);
 }
 
 int dispatcher_new(JobStore *store, Dispatcher **ret) {

@@ -62,7 +62,7 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, bo
         Requester by;
         int r;
 
-        r = schedule->options.no_wait ? job_check_idle(&s->queue, reterr) : 0;
+        r = schedule->options.no_wait ? job_check_idle(&s->queue, /* yielding= */ NULL, reterr) : 0;
         if (r < 0)
                 return r;
 

@@ -5,7 +5,7 @@ import json
 import re
 import unittest
 
-from support import FAILPOINTS, ROLLED_BACK, SUCCEEDED, address
+from support import BUSY, FAILPOINTS, REFUSED, ROLLED_BACK, SUCCEEDED, address
 from dhlab import by_hand
 from test_install import CNF
 from test_schedule import clock
@@ -201,6 +201,16 @@ class WithoutInstaller(Repetition):
         self.assert_repeated("rolled-back")
         self.assert_voters(1)
         self.said("cancel", job)
+
+    def test_preview_and_refused_request_change_nothing(self):
+        self.arm("run.generate.applied kill", "run.start.applied wait")
+        self.add_in_window("--no-block")
+        self.wait("the second job is held", self.is_reached)
+        self.assertIn("is running", self.said("rescue", expect=BUSY))
+        self.assertIn("is locked by job", self.said("rescue", "--yes-i-lose-quorum", "--yes", expect=REFUSED))
+        self.disarm()
+        self.assert_repeated()
+        self.assert_voters(2)
 
     def test_failure_before_the_crash(self):
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
