@@ -66,8 +66,18 @@ For a job of another host, only the fields that this host knows are present.
 *requesting_units*[]?
 	The units that wait for the job, and are started again after a boot.
 
-*repeated_by*?, *not_repeated*?
-	The job that repeats this interrupted one, or why none does. The second job names the first in *options.repeats*.
+*repeated_by*?, *repetition_state*?, *not_repeated*?
+	The job that repeats this interrupted one and its state, or why none does. The second job names the first in
+	*options.repeats*.
+
+*interrupted_job*?
+	What the *job* that this one repeats has done: the nodes that it *added*[], its first *backup*?, whether its
+	*installer_ran*, and its *restarts*[]. *hosts*, *already_members*, *first_backup*, *installer_ran* and
+	*deephaven.downtime* of the second job cover both jobs.
+
+*downtimes*[]?, *downtime_usec*?
+	If the interrupted job had Deephaven down: each outage of both jobs, with *job*, *from_usec*, *until_usec*? once it
+	has ended, and *partial*? if some services stayed down longer. The total is missing while one has not ended.
 
 *revert*, *why_revert*?, *own_end*?, *rollbacks*[]?
 	After *dhetcd rollback*, *state*, *text* and *ended_usec* describe the rollback unless it was refused, and *own_end* has
@@ -247,6 +257,10 @@ and *partial*?. *recover --all* prints an array of jobs, *cancel* the ID as *job
 *outcome*, *installer_unknown*?, *unfinished*
 	"succeeded", "failed", "rolled-back", or "decided" for a job that passed its point of no return but never finished;
 	whether the result of the last installer run is unknown here; and the work that remains for a later job.
+
+*repeats*?, *repeated_by*?
+	The other job of a request that was interrupted. Only the job's host has *repeated_by*, and *outcome* then includes
+	the result of that second job.
 
 *etcd_cluster_id*, *members*[], *left*[], *missed*[]
 	The cluster after the job, the hosts that left it, and those that had missed a job.

@@ -248,6 +248,10 @@ const char *account_period(const JobView *view) {
         return view->record.revert ? "during the addition: " : "";
 }
 
+static void downtime_to_string(uint64_t usec, char ret[static 32]) {
+        span_to_string((usec / USEC_PER_SEC + 1) * USEC_PER_SEC, ret);
+}
+
 static void add_downtime_until(JobView *view, uint64_t until, const char *restriction) {
         uint64_t from = view->notes.deephaven->downtime.from_usec;
         _cleanup_free_ char *began = time_of_day_to_string(from);
@@ -259,14 +263,49 @@ static void add_downtime_until(JobView *view, uint64_t until, const char *restri
                 return;
         }
 
-        span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
+        downtime_to_string(until - from, span);
         job_view_add_line(view, "Downtime", "%sDeephaven was down for at most %s, starting at %s%s",
                           account_period(view), span, began, restriction);
 }
 
-static void add_downtime(JobView *view) {
-        const DeephavenNote *note = view->notes.deephaven;
+static void add_period(JobView *view, const char *label, const Downtime *period) {
+        _cleanup_free_ char *began = time_of_day_to_string(period->from_usec);
+        char span[32];
 
+        if (period->until_usec < period->from_usec) {
+                job_view_add_line(view, label, "not known to be over; the installer of job %s started at %s",
+                                  period->job, began);
+                return;
+        }
+
+        downtime_to_string(period->until_usec - period->from_usec, span);
+        job_view_add_line(view, label, "%s%sat most %s, starting at %s in job %s%s", label ? account_period(view) : "",
+                          label ? "Deephaven was down for " : "", span, began, period->job,
+                          period->partial ? ", apart from services that stayed down longer" : "");
+}
+
+static void add_downtime_of_both_jobs(JobView *view) {
+        char span[32];
+
+        if (view->n_downtimes == 1)
+                return add_period(view, "Downtime", view->downtimes);
+
+        downtime_to_string(view->downtime_usec, span);
+        if (view->downtime_usec > 0)
+                job_view_add_line(view, "Downtime",
+                                  "%sDeephaven was down twice, for at most %s in total:", account_period(view), span);
+        else
+                job_view_add_line(view, "Downtime", "%sDeephaven went down twice:", account_period(view));
+
+        FOREACH_ITEM (period, view, downtimes)
+                add_period(view, /* label= */ NULL, period);
+}
+
+static void add_downtime(JobView *view) {
+        const DeephavenNote *note = view->notes.deephaven ?: &(DeephavenNote){};
+
+        if (view->n_downtimes > 0)
+                return add_downtime_of_both_jobs(view);
         if (note->downtime.from_usec == 0)
                 return;
         if (note->downtime.until_usec == note->downtime.from_usec)
@@ -367,9 +406,10 @@ void account_add_deephaven(JobView *view) {
                 add_services(view, LEADING);
                 add_started(view);
                 add_upgrade(view);
-                add_downtime(view);
-                add_unchecked_hosts(view);
         }
+        add_downtime(view);
+        if (view->notes.deephaven)
+                add_unchecked_hosts(view);
         add_cnf_changes(view);
         add_deleted_settings(view);
         FOREACH_ITEM (outage, &view->notes, installer_outages)

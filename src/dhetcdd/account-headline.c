@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "account-deephaven.h"
+#include "account-repetition.h"
 #include "basic/string-util.h"
 #include "kinds/kinds.h"
 
@@ -22,8 +23,14 @@ static const struct {
         [JOB_RESCUED] = { "was ended by a rescue" },
 };
 
-static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
-        if (state != JOB_ROLLED_BACK || !etcd)
+static const char *find_consequence(JobState state, const JobView *view) {
+        const InterruptedJob *first = view->interrupted_job ?: &(InterruptedJob){};
+
+        if (state == JOB_REFUSED && first->added)
+                return "the nodes that the interrupted job has added remain members";
+        if (state == JOB_REFUSED && first->installer_ran)
+                return "no member was added, but the interrupted job has run the installer";
+        if (state != JOB_ROLLED_BACK || !view->notes.etcd_trouble)
                 return states[state].consequence;
         return "the members and files were restored, but not every member is confirmed to be serving";
 }
@@ -48,7 +55,7 @@ char *job_describe_end(const char *id, JobState state, const JobView *view) {
 
         assert(state >= 0 && state < _JOB_STATE_MAX);
 
-        consequence = find_consequence(state, view->notes.etcd_trouble);
+        consequence = find_consequence(state, view);
         if (consequence)
                 return format("Job %s %s, and %s", id, find_verb(state, view), consequence);
         return format("Job %s %s", id, find_verb(state, view));
@@ -85,9 +92,9 @@ void account_add_headline(JobView *view) {
 
         if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
-        else if (view->record.repeated_by && !view->record.revert)
-                view->headline =
-                        pool_format(&view->pool, "Job %s was interrupted, and is being repeated (%s)", id, request);
+        else if (job_was_repeated(view))
+                view->headline = pool_format(&view->pool, "%s (%s)",
+                                             pool_take(&view->pool, job_describe_repeated(view)), request);
         else if (view->notes.tolerance && view->notes.tolerance->voters > 1 && view->notes.tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
@@ -99,9 +106,10 @@ void account_add_headline(JobView *view) {
         else
                 view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, find_verb(state, view), request);
 
-        view->warning = pool_take(&view->pool, job_describe_warning(view));
+        if (!job_was_completed_later(view))
+                view->warning = pool_take(&view->pool, job_describe_warning(view));
         if (view->warning)
                 view->headline = pool_format(&view->pool, "%s. %s", view->warning, view->headline);
 
-        view->consequence = find_consequence(state, view->notes.etcd_trouble);
+        view->consequence = find_consequence(state, view);
 }

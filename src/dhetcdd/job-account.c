@@ -7,6 +7,7 @@
 #include "account-clients.h"
 #include "account-deephaven.h"
 #include "account-headline.h"
+#include "account-repetition.h"
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
@@ -150,42 +151,22 @@ static void add_pause(JobView *view, const RestartNote *restart) {
                           from, restart->host ?: "?");
 }
 
+static void add_pauses(JobView *view) {
+        const InterruptedJob *first = view->interrupted_job ?: &(InterruptedJob){};
+
+        FOREACH_ITEM (restart, first, restarts)
+                if (restart->outage)
+                        add_pause(view, restart);
+        FOREACH_ITEM (restart, &view->notes, restarts)
+                if (restart->outage)
+                        add_pause(view, restart);
+}
+
 static void add_task(JobView *view, const char *label, const Hint *task) {
         if (task->command)
                 job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
         else
                 job_view_add_line(view, label, "%s", task->text ?: "?");
-}
-
-/* While a second job is under way, the operator has to deal only with stopped services. */
-static void keep_service_steps(JobView *view) {
-        Hint *kept = pool_calloc(&view->pool, view->n_next_steps, sizeof(Hint));
-        size_t n = 0;
-
-        FOREACH_ITEM (task, view, next_steps)
-                if (streq(task->id, "start-services") || streq(task->id, "check-services"))
-                        kept[n++] = *task;
-
-        view->next_steps = kept;
-        view->n_next_steps = n;
-        view->n_give_up_steps = 0;
-}
-
-static void add_repetition(JobView *view) {
-        const JobRecord *record = &view->record;
-
-        if (record->order.options.repeats)
-                job_view_add_line(view, "Repeats", "job %s, which was interrupted", record->order.options.repeats);
-        if (record->not_repeated)
-                job_view_add_line(view, "Not repeated", "%s", record->not_repeated);
-        if (!record->repeated_by || record->revert)
-                return;
-
-        const char *risk = ", and may stop Deephaven. To cancel it, even if that terminates the installer";
-        _cleanup_free_ char *command = format("dhetcd cancel %s", record->repeated_by);
-
-        job_view_add_command(view, "Repeated", command, "job %s carries on%s: %s", record->repeated_by,
-                             record->order.options.installer_dir ? risk : ". To cancel it", command);
 }
 
 static void add_causes(JobView *view) {
@@ -337,19 +318,20 @@ void job_view_add_account(JobView *view, bool with_restricted) {
         if (!has_state(view, JOB_SUCCEEDED) || view->notes.etcd_trouble)
                 view->notes.tolerance = NULL;
 
-        account_add_warnings(view);
+        if (job_was_completed_later(view))
+                view->notes.unfinished_installation = NULL;
+        else
+                account_add_warnings(view);
         add_cause(view);
         account_add_headline(view);
-        add_repetition(view);
+        account_add_repetition(view);
         account_add_rehearsal(view);
         account_add_preview(view);
         account_add_deephaven(view);
         if (view->notes.crash && has_state(view, JOB_SUCCEEDED))
                 job_view_add_line(view, "Warning", "the worker %s, and another one completed the job",
                                   view->notes.crash);
-        FOREACH_ITEM (restart, &view->notes, restarts)
-                if (restart->outage)
-                        add_pause(view, restart);
+        add_pauses(view);
         account_add_tolerance(view);
         account_add_client_servers(view);
         if (view->notes.lost_roles)
@@ -361,6 +343,6 @@ void job_view_add_account(JobView *view, bool with_restricted) {
         if (view->notes.unfinished_installation)
                 account_add_installation(view);
         account_add_steps(view, has_own_hints ? view->record.problem : NULL);
-        if (view->record.repeated_by && !view->record.revert)
-                keep_service_steps(view);
+        if (job_was_repeated(view))
+                account_drop_repeated_steps(view);
 }

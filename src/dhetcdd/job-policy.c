@@ -253,8 +253,10 @@ static Error *removal_text(const Job *j) {
 }
 
 static Error *success_text(const Job *j, const JobResult *result) {
-        _cleanup_free_ char *nodes = list_own_nodes(j, result);
+        _cleanup_free_ char *nodes = list_own_nodes(j, result), *earlier = strv_join_and(result->added_earlier);
 
+        if (*earlier && result->skipped_lock)
+                return error_new("added %s to the etcd cluster", earlier);
         if (result->summary)
                 return error_copy(result->summary);
         if (j->kind->rehearses && result->skipped_lock)

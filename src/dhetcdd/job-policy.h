@@ -64,6 +64,7 @@ typedef struct JobResult {
         bool skipped_lock;            /* the job found nothing to do */
         bool went_back;               /* as txn_went_back() says */
         char *const *already_members; /* those of the job's nodes that it did not have to add */
+        char *const *added_earlier;   /* those that the job which it repeats has added */
         bool displaced;               /* a job of another host has ended it */
         bool crashed;                 /* its worker has crashed */
 } JobResult;

@@ -13,6 +13,7 @@
 #include "protocol/method-files.h"
 #include "protocol/roster.h"
 #include "txn/snapshot.h"
+#include "view-repetition.h"
 
 /* A job that adds nodes has their member IDs in its roster, too. */
 static bool was_member(const JobView *view, const Job *j, const RosterHost *host) {
@@ -22,6 +23,8 @@ static bool was_member(const JobView *view, const Job *j, const RosterHost *host
 }
 
 static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host) {
+        if (view->interrupted_job && strv_contains(view->interrupted_job->added, host->address))
+                return json_true();
         if (j->kind->rehearses || j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK)
                 return json_boolean(was_member(view, j, host));
         if (j->state == JOB_SUCCEEDED && view->notes.members)
@@ -55,15 +58,6 @@ static void add_hosts(JobView *view, const Job *j, const char *jobs_dir) {
         view->cluster_id = roster.cluster_id;
 }
 
-/* A repetition that has changed nothing leaves the operator with the steps of the interrupted job. */
-static void inherit_steps(JobView *view, const Job *j, const char *jobs_dir) {
-        JobNotes first;
-
-        txn_load_notes(jobs_dir, j->record.order.options.repeats, job_notes_type(), &view->pool, &first);
-        view->notes.steps = first.steps;
-        view->notes.unfinished_installation = first.unfinished_installation;
-}
-
 void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
@@ -88,8 +82,8 @@ void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->canceled = j->record.cancel && !txn_records_have_failure(records);
         ret->cnf_restored = ret->notes.undone_step;
         ret->installer_ran = ret->notes.installer_began_usec > 0;
-        if (j->record.order.options.repeats && r >= 0 && (state == TXN_EMPTY || state == TXN_REFUSED))
-                inherit_steps(ret, j, jobs_dir);
+        job_view_add_repetition(ret, jobs_dir,
+                                /* changed_nothing= */ r >= 0 && (state == TXN_EMPTY || state == TXN_REFUSED));
         if (ret->notes.steps) {
                 ret->next_steps = ret->notes.steps->next;
                 ret->n_next_steps = ret->notes.steps->n_next;

@@ -14,6 +14,7 @@ typedef struct HistoryChange {
         Requester requested_by;
         const char *outcome;
         bool installer_unknown; /* the nodes were added, but this host has no record of the last installer run */
+        const char *repeats, *repeated_by; /* the other job of an interrupted request, if this host knows it */
         bool taken_over;
         const Requester *taken_over_by;
         const char *ended_job;                              /* the stuck job that it has ended */

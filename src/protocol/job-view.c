@@ -40,6 +40,19 @@ DEFINE_RECORD(JobHost, job_host,
         FIELD(before),
         FIELD(after, .empty = EMPTY_NULL));
 
+DEFINE_RECORD(Downtime, downtime,
+        FIELD(job),
+        FIELD(from_usec),
+        FIELD(until_usec, .empty = EMPTY_OMIT),
+        FIELD(partial, .empty = EMPTY_OMIT));
+
+DEFINE_RECORD(InterruptedJob, interrupted_job,
+        FIELD(job),
+        FIELD(added),
+        FIELD(backup),
+        FIELD(installer_ran),
+        FIELD_LIST(restarts, restart_note));
+
 DEFINE_RECORD(AccountLine, account_line,
         FIELD(label, .empty = EMPTY_NULL),
         FIELD(text, .required = true),
@@ -76,6 +89,10 @@ DEFINE_RECORD(JobView, job_view,
         NOTE_FIELD(installer_overdue, .empty = EMPTY_OMIT),
         NOTE_LIST(installer_outages, installer_outage, .empty = EMPTY_OMIT),
         NOTE_RECORD(unfinished_installation, unfinished_installation),
+        FIELD(repetition_state),
+        FIELD_RECORD(interrupted_job, interrupted_job),
+        FIELD_LIST(downtimes, downtime, .empty = EMPTY_OMIT),
+        FIELD(downtime_usec, .empty = EMPTY_OMIT),
         FIELD(headline),
         FIELD(warning),
         FIELD(cause),

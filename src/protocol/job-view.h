@@ -32,6 +32,25 @@ typedef struct JobSnapshots {
 } JobSnapshots;
 DECLARE_RECORD_PART(JobSnapshots, job_snapshots);
 
+/* A period in which an installer had Deephaven stopped. */
+typedef struct Downtime {
+        const char *job;                /* whose installer has started it */
+        uint64_t from_usec, until_usec; /* the second is 0 if the period is not known to have ended */
+        bool partial;                   /* some services returned only later, or not at all */
+} Downtime;
+DECLARE_RECORD_PART(Downtime, downtime);
+
+/* What the job that another one repeats has done. */
+typedef struct InterruptedJob {
+        const char *job;
+        char *const *added; /* the nodes that it has made members */
+        const char *backup; /* the ID of the backup from before its first change, or NULL */
+        bool installer_ran;
+        const RestartNote *restarts;
+        size_t n_restarts;
+} InterruptedJob;
+DECLARE_RECORD_PART(InterruptedJob, interrupted_job);
+
 typedef struct AccountLine {
         const char *label; /* NULL: the line continues the one before */
         const char *text;
@@ -68,7 +87,12 @@ typedef struct JobView {
         size_t n_hosts;
         const Hint *next_steps, *give_up_steps;
         size_t n_next_steps, n_give_up_steps;
-        unsigned position; /* in the queue, from 1; 0: it does not wait */
+        const char *repetition_state;          /* of the job `record.repeated_by`; NULL if that cannot be read */
+        const InterruptedJob *interrupted_job; /* NULL unless this job is a repetition */
+        const Downtime *downtimes;             /* of both jobs; empty unless the interrupted job had one */
+        size_t n_downtimes;
+        uint64_t downtime_usec; /* their total; 0 while one of them has not ended */
+        unsigned position;      /* in the queue, from 1; 0: it does not wait */
 
         /* Only a job of 0.1.0 has these. It has a backup for each node that was begun. */
         const char *release;

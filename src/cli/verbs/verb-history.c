@@ -41,6 +41,16 @@ static char *describe_change(const HistoryChange *c) {
         return format("%s%s%s", c->kind, *nodes ? " " : "", nodes);
 }
 
+static char *describe_with_repetition(const HistoryChange *c) {
+        _cleanup_free_ char *what = describe_change(c);
+
+        if (c->repeats)
+                return format("%s (repeats job %s)", what, c->repeats);
+        if (c->repeated_by)
+                return format("%s (repeated as job %s)", what, c->repeated_by);
+        return TAKE_PTR(what);
+}
+
 static char *describe_requesters(const HistoryChange *c) {
         _cleanup_free_ char *first = NULL, *second = NULL;
 
@@ -54,7 +64,7 @@ static char *describe_requesters(const HistoryChange *c) {
 }
 
 static json_t *change_to_row(const HistoryChange *c) {
-        _cleanup_free_ char *what = describe_change(c), *by = describe_requesters(c);
+        _cleanup_free_ char *what = describe_with_repetition(c), *by = describe_requesters(c);
 
         return json_pack("{sI ss ss ss sI ss? ss?}", "when", (json_int_t) c->usec, "job", c->job, "what", what,
                          "outcome", c->installer_unknown ? OUTCOME_ADDED : c->outcome, "members",

@@ -11,6 +11,7 @@
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/job-repetition.h"
 #include "dhetcdd/job-steps.h"
+#include "dhetcdd/view-repetition.h"
 #include "protocol/status-text.h"
 #include "prune.h"
 #include "run.h"
@@ -45,6 +46,8 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
         result->already_members = notes.already_members;
+        result->added_earlier = pool_take_strv(
+                &scratch->pool, job_list_added(s->dir, j->record.order.options.repeats, j->record.order.nodes));
         scratch->notes.deephaven = notes.deephaven;
         scratch->notes.etcd_trouble = notes.etcd_trouble;
 }

@@ -180,8 +180,10 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
         return sd_bus_reply_method_return(message, "s", text);
 }
 
-/* The entry is written before the last installer run, whose result is only in the job record. `j` may be NULL. */
-static void add_installer_result(HistoryChange *change, const Job *j) {
+/* The entry is written before the last installer run, whose result is only in the record of the job, or of its
+ * repetition. */
+static void add_installer_result(HistoryChange *change, const JobQueue *own) {
+        const Job *j = job_queue_find(own, change->repeated_by ?: change->job);
         const char *state = NULL;
 
         if (!job_outcome_precedes_installer(change->kind, change->outcome))
@@ -189,14 +191,26 @@ static void add_installer_result(HistoryChange *change, const Job *j) {
 
         if (j)
                 state = j->record.own_end ? j->record.own_end->state : job_state_to_string(j->state);
-        if (streq(state, "failed"))
-                change->outcome = state;
+        if (streq(state, "failed") || streq(state, "refused") || streq(state, "canceled"))
+                change->outcome = "failed";
         else
                 change->installer_unknown = !streq(state, "succeeded");
 }
 
+/* The history has an entry only for the job that has changed the members. */
+static void add_repetition(HistoryChange *change, const JobQueue *own, JobView *scratch) {
+        const Job *j = job_queue_find(own, change->job);
+
+        if (j) {
+                change->repeats = j->record.order.options.repeats;
+                change->repeated_by = j->record.repeated_by;
+        } else if (other_job(change->job, scratch) >= 0)
+                change->repeats = scratch->record.order.options.repeats;
+}
+
 static json_t *describe_change(const HistoryEntry *e, const JobQueue *own) {
         _cleanup_strv_ char **members = entry_members(e), **left = NULL, **missed = NULL;
+        _cleanup_(job_view_done) JobView scratch = {};
         const char *ended = NULL;
 
         FOREACH_ITEM (host, e, hosts) {
@@ -228,7 +242,8 @@ static json_t *describe_change(const HistoryEntry *e, const JobQueue *own) {
                 .unfinished = e->unfinished ? e->unfinished->what : NULL,
         };
 
-        add_installer_result(&change, job_queue_find(own, e->job));
+        add_repetition(&change, own, &scratch);
+        add_installer_result(&change, own);
         return record_write(history_change_type(), &change);
 }
 

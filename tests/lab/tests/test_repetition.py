@@ -72,6 +72,23 @@ class WithInstaller(Repetition, InterruptionCase):
         self.lab.check_clients(complete=True)
         self.assertNotIn("installation-unfinished", self.finding_ids())
 
+    def assert_one_result(self, first: dict, second: dict) -> None:
+        """Each job has stopped Deephaven."""
+        mail = self.mail_about(second)
+        self.assertIn(f"Repeats: job {first['job']}", mail)
+        self.assertIn(f"{first['first_backup']} contains the etcd data from before both jobs", mail)
+        self.assertIn("Deephaven was down twice", mail)
+        self.assertEqual([period["job"] for period in second["downtimes"]], [first["job"], second["job"]])
+        self.assertEqual(second["downtime_usec"], sum(p["until_usec"] - p["from_usec"] for p in second["downtimes"]))
+
+        summary = self.said("show", "--brief", first["job"])
+        self.assertIn(f"job {second['job']} has completed it", summary)
+        self.assertNotRegex(summary, "dhetcd cancel|unfinished")
+
+        change = json.loads(self.dhetcd("history", "--json=short").stdout)[-1]
+        self.assertEqual({change["job"], change.get("repeats") or change["repeated_by"]}, {first["job"], second["job"]})
+        self.assertEqual(change["outcome"], "succeeded")
+
     def test_killed_worker(self):
         """A person who only reads the installer has not taken charge."""
         self.typed(f"systemd-run --unit=reader sh -ec 'cd /; tail -F {DIR}/master_install.sh'")
@@ -85,7 +102,13 @@ class WithInstaller(Repetition, InterruptionCase):
         self.assertRegex(journal, rf"Job {second['job']}: .*CHG-42.*it repeats job {first['job']}")
         self.assertIn(f"dhetcd cancel {second['job']}", self.mail_about(first))
         self.assertEqual((first["next_steps"], first["give_up_steps"]), ([], []))
-        self.assertIn(f"Repeats: job {first['job']}", self.mail_about(second))
+        self.assert_one_result(first, second)
+
+        self.assertEqual(second["interrupted_job"]["added"], list(NEW))
+        self.assertIn(f"added {NEW[0]} and {NEW[1]}", second["text"])
+        self.assertEqual([(h["before"], h["after"]) for h in second["hosts"] if h["address"] in NEW],
+                         [(False, True)] * 2)
+        self.assertIn(f"dhetcd rollback {first['job']}", self.said("rollback", "--yes", second["job"], expect=REFUSED))
 
     def test_killed_worker_whose_installer_has_stopped_etcd(self):
         """The first run stops the only member."""
@@ -122,6 +145,8 @@ class WithInstaller(Repetition, InterruptionCase):
         first, second = self.assert_repeated()
         self.assertEqual(first["state"], "rolled-back")
         self.assert_site_works(second)
+        self.assert_one_result(first, second)
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "Result", UNIT]).stdout, "success\n")
 
     def test_stop_that_left_the_job_running(self):
         self.start_and_hold_installer()
@@ -207,7 +232,7 @@ class WithoutInstaller(Repetition):
         self.add_in_window("--no-block")
         self.wait("the second job is held", self.is_reached)
         self.assertIn("is running", self.said("rescue", expect=BUSY))
-        self.assertIn("is locked by job", self.said("rescue", "--yes-i-lose-quorum", "--yes", expect=REFUSED))
+        self.assertIn("is locked by job", self.said("rescue", "--yes-i-lose-quorum", expect=REFUSED))
         self.disarm()
         self.assert_repeated()
         self.assert_voters(2)
