@@ -97,6 +97,10 @@ or a relative setting such as *OnBootSec=* are exempt, so a boot or an edit can 
 It is removed when its job starts, unless you pass *--retry*. It runs the installer only if it was created with
 *--installer-dir=*, and only with the settings that it showed; see "Pending changes" in *dhetcd-install*(1).
 
+Creating the same schedule again changes nothing, skips the checks and succeeds, so a playbook can do it every day.
+It fails if the timer is no longer armed, or if there are pending changes that the first command did not show. To
+accept those, or to change the nodes, time or options, run *dhetcd unschedule* first.
+
 With *--until=*, a late job runs while the window is open. Without it, a job starts at most one minute late.
 Shortly after a boot, the job waits up to 5 minutes for its checks to pass.
 

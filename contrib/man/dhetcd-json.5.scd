@@ -300,7 +300,8 @@ Without nodes, *schedule* prints an array with these fields:
 	"blocked" by a schedule, or "waiting" for the listed units.
 
 For a new schedule, it prints the first *node*, *on*, the upcoming *dates_usec*[], the length of the window as *window_usec*, and
-the last *rehearsal* with *job*, *state*, *partial* and *ended_usec*. If the job would be refused, it prints the plan.
+the last *rehearsal* with *job*, *state*, *partial* and *ended_usec*. *changed* is false if the same schedule existed
+already. If the job would be refused, it prints the plan.
 *unschedule* prints the *node*.
 
 # OTHER VERBS

@@ -15,6 +15,14 @@ bool schedule_is_spent(const ScheduleEntry *entry) {
         return entry->last && !entry->unreadable && !entry->schedule.options.retry;
 }
 
+const ScheduleEntry *schedule_find_booked(const ScheduleList *all, const Schedule *wanted) {
+        FOREACH_ITEM (entry, all, items)
+                if (!entry->timer && !entry->unreadable && !schedule_is_spent(entry) &&
+                    schedules_coincide(&entry->schedule, wanted))
+                        return entry;
+        return NULL;
+}
+
 /* Returns the time up to which no date needs a job. */
 static uint64_t handled_until(const ScheduleEntry *entry, uint64_t now, bool asked) {
         uint64_t until = entry->last ? entry->last->usec : entry->since_usec;

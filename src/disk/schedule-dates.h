@@ -23,6 +23,9 @@ int schedule_due(const ScheduleEntry *entry, uint64_t now, bool asked, DueDate *
 /* Returns whether the schedule has had its only date. */
 bool schedule_is_spent(const ScheduleEntry *entry);
 
+/* Returns the stored schedule that coincides with `wanted` and is still pending, or NULL. */
+const ScheduleEntry *schedule_find_booked(const ScheduleList *all, const Schedule *wanted);
+
 typedef enum ScheduleMiss {
         MISS_NONE,
         MISS_TIMER_OFF,   /* somebody has stopped or masked the timer */

@@ -27,6 +27,8 @@ typedef struct Hooks {
         int (*explain_refusal)(struct Work *w, const struct View *v, int error, Error **reterr);
         /* Records the state of Deephaven before a job or "dhetcd rollback" changes anything. */
         int (*note_baseline)(struct Work *w, Error **reterr);
+        /* Fails if the installer would deploy changes that the job's schedule has not approved. */
+        int (*check_approval)(struct Work *w, Error **reterr);
         /* These add warnings and fields to the plan of a job that would not be refused. */
         void (*check_plan)(struct Work *w);
         void (*describe_plan)(const struct Work *w, struct PlanAnswer *answer);

@@ -292,6 +292,17 @@ static int answer_clocks(Work *w, json_t **ret, Error **reterr) {
         return 0;
 }
 
+static int answer_approval(Work *w, json_t **ret, Error **reterr) {
+        int r;
+
+        r = w->lookup.hooks->check_approval(w, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_object();
+        return 0;
+}
+
 static int answer_cnf_record(const char *dir, json_t **ret, Error **reterr) {
         _cleanup_free_ char *record = NULL;
         int r;
@@ -328,6 +339,8 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
                 return answer_doctor(w, ret, reterr);
         if (request.backups)
                 return answer_backups(w, ret, reterr);
+        if (request.approval)
+                return answer_approval(w, ret, reterr);
         if (request.clocks)
                 return answer_clocks(w, ret, reterr);
         if (request.resolve)

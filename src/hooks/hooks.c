@@ -12,6 +12,7 @@
 #include "engine/work.h"
 #include "etcd-trouble.h"
 #include "installer/members.h"
+#include "installer/pending.h"
 #include "installer/repetition.h"
 #include "left-to-do.h"
 #include "protocol/probe.h"
@@ -164,6 +165,7 @@ const Hooks installer_hooks = {
         .examine = members_check_restartable,
         .explain_refusal = explain_refusal,
         .note_baseline = note_baseline,
+        .check_approval = pending_changes_check_approval,
         .check_plan = client_servers_check_before,
         .describe_plan = describe_plan,
         .heed_stop = services_heed_stop,

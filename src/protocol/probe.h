@@ -23,6 +23,8 @@ typedef struct ProbeRequest {
 
         bool clocks; /* compares this host's clock with those of `nodes` and the members; the answer is a ClockAnswer */
 
+        bool approval; /* only checks the job's option "scheduled-cnf"; the answer is an empty object */
+
         const char *kind; /* of the job whose plan is wanted */
         char *const *nodes;
         JobOptions options;

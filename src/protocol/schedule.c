@@ -49,6 +49,29 @@ char *schedule_subject(char *const *nodes, const char *old) {
         return old ? format("replacement of %s with %s", SHORT(old), all) : format("addition of %s", all);
 }
 
+bool schedules_coincide(const Schedule *a, const Schedule *b) {
+        STRV_FOREACH (node, a->nodes)
+                if (!strv_contains(b->nodes, *node))
+                        return false;
+        return strv_length(a->nodes) == strv_length(b->nodes) && streq(a->on, b->on) && streq(a->until, b->until);
+}
+
+static JobOptions copy_without_approval(const JobOptions *options) {
+        JobOptions copy = job_options_copy(options);
+
+        job_options_remove(&copy, OPTION_SCHEDULED_CNF);
+        job_options_remove(&copy, "announced-version");
+        job_options_remove(&copy, "downgrade");
+        return copy;
+}
+
+bool schedules_have_same_options(const Schedule *a, const Schedule *b) {
+        _cleanup_(job_options_done) JobOptions of_a = copy_without_approval(&a->options);
+        _cleanup_(job_options_done) JobOptions of_b = copy_without_approval(&b->options);
+
+        return json_equal(of_a.json, of_b.json);
+}
+
 const ScheduleEntry *schedule_list_find(const ScheduleList *list, const char *node) {
         FOREACH_ITEM (entry, list, items)
                 if (strv_contains(entry->schedule.nodes, node))

@@ -24,6 +24,12 @@ const char *schedule_kind(const JobOptions *options);
 /* Returns "addition of A, B", or "replacement of OLD with A" if `old` is not NULL. Caller frees. */
 char *schedule_subject(char *const *nodes, const char *old);
 
+/* Returns whether both have the same nodes, in any order, and the same time and window. */
+bool schedules_coincide(const Schedule *a, const Schedule *b);
+
+/* Returns whether both have the same options, apart from those that record what was approved at the time. */
+bool schedules_have_same_options(const Schedule *a, const Schedule *b);
+
 /* The newest date of a schedule that has got a job. */
 typedef struct ScheduleTurn {
         Pool *pool;

@@ -141,7 +141,7 @@ static void print_window(uint64_t from, uint64_t window) {
                         span, end, args.until);
 }
 
-static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
+static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window, bool changed) {
         _cleanup_free_ char *subject = schedule_subject(nodes, args.options.old);
         _cleanup_json_ json_t *array = json_array();
         _cleanup_(job_list_done) JobList jobs = {};
@@ -158,12 +158,18 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
         if (window > 0)
                 print_window(dates[0], window);
         if (args.json != JSON_OFF) {
-                _cleanup_json_ json_t *v =
-                        json_pack("{s:s, s:s, s:O, s:I, s:o}", "node", nodes[0], "on", args.on, "dates_usec", array,
-                                  "window_usec", (json_int_t) window, "rehearsal", rehearsal_to_json(rehearsal));
+                _cleanup_json_ json_t *v = json_pack("{s:s, s:s, s:O, s:I, s:o, s:b}", "node", nodes[0], "on", args.on,
+                                                     "dates_usec", array, "window_usec", (json_int_t) window,
+                                                     "rehearsal", rehearsal_to_json(rehearsal), "changed", changed);
 
                 return print_json(v);
         }
+        if (!changed) {
+                if (!args.quiet)
+                        printf("The %s is already scheduled; nothing was changed.\n", subject);
+                return EXIT_DONE;
+        }
+
         note_unused_installer();
         if (!args.quiet && !args.options.old)
                 print_rehearsal(rehearsal, nodes);
@@ -283,8 +289,35 @@ static int request_replacement(char **words) {
         return request_old_member(words[0]);
 }
 
+static int find_booking(char **nodes, bool *ret) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        int k;
+
+        k = schedules_read(/* bus= */ NULL, &all, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        *ret = schedule_find_booked(&all, &(Schedule){ .nodes = nodes, .on = args.on, .until = args.until ?: "" });
+        return EXIT_DONE;
+}
+
+/* The checks were made for the first booking, and the doctor repeats them. dhetcdd compares the options and the pending
+ * changes with what it has stored. */
+static int book_again(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
+        int k;
+
+        if (args.installer_dir) /* If the schedule has just been removed, the new one must not allow an upgrade. */
+                request_set("announced-version", json_string(""));
+
+        k = request_schedule(nodes);
+        if (k != EXIT_DONE)
+                return k;
+
+        return print_dates(nodes, dates, n, window, /* changed= */ false);
+}
+
 int verb_schedule(int argc, char **argv) {
-        bool replaces = streq(argv[1], "replace");
+        bool replaces = streq(argv[1], "replace"), is_booked;
         uint64_t dates[DATES], window = 0;
         char **nodes = argv + 1;
         int n, k;
@@ -327,6 +360,12 @@ int verb_schedule(int argc, char **argv) {
                         return k;
         }
 
+        k = find_booking(nodes, &is_booked);
+        if (k != EXIT_DONE)
+                return k;
+        if (is_booked)
+                return book_again(nodes, dates, (size_t) n, window);
+
         k = args.rehearse ? rehearse_now(nodes) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
@@ -351,7 +390,7 @@ int verb_schedule(int argc, char **argv) {
         warn_of_volatile_journal();
         note_open_jobs(nodes);
         warn_of_temporary_installer();
-        return print_dates(nodes, dates, (size_t) n, window);
+        return print_dates(nodes, dates, (size_t) n, window, /* changed= */ true);
 }
 
 /* ---- what there is ---- */

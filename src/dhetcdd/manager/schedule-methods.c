@@ -216,8 +216,56 @@ static int provide_cnf_record_key(sd_bus_error *error) {
         return 0;
 }
 
-int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+static int on_approval_checked(sd_bus_message *message, const char *text, void *userdata, sd_bus_error *error) {
+        _cleanup_json_ json_t *json = json_loads(text, 0, NULL);
         _cleanup_(job_request_done) JobRequest q = {};
+        _cleanup_free_ Error *why = probe_failure_error(json);
+        const char *on, *until;
+        int r;
+
+        if (json && !why)
+                return sd_bus_reply_method_return(message, NULL);
+
+        r = read_schedule_request(message, &q, &on, &until, error);
+        if (r < 0)
+                return r;
+
+        return manager_fail(error, -EINVAL, "%s is already scheduled, but that job would be refused: %s", q.nodes[0],
+                            CAUSE(why, -EBADMSG),
+                            advise("Before you schedule it again, run", "dhetcd unschedule %s", q.nodes[0]));
+}
+
+/* Answers a request for a schedule that exists already. That schedule stays as it is, with its approval, so the request
+ * succeeds only if the timer is still armed and the approval still covers the pending changes. */
+static int confirm_schedule(Manager *m, sd_bus_message *message, const ScheduleEntry *entry, sd_bus_error *error) {
+        const TimerFault *fault = timer_fault_find(entry->fault);
+        const Schedule *schedule = &entry->schedule;
+
+        if (fault) {
+                _cleanup_free_ char *timer = add_timer_of(entry);
+                _cleanup_free_ char *text = timer_fault_text(fault, timer, entry->waits_for);
+
+                return manager_fail(
+                        error, -EINVAL, "%s is already scheduled, but %s", schedule->nodes[0], text,
+                        advise("Before you schedule it again, run", "dhetcd unschedule %s", schedule->nodes[0]));
+        }
+        if (!schedule->options.scheduled_cnf)
+                return sd_bus_reply_method_return(message, NULL);
+
+        const ProbeRequest request = {
+                .approval = true,
+                .kind = schedule_kind(&schedule->options),
+                .nodes = schedule->nodes,
+                .options = schedule->options,
+        };
+
+        return probe_begin_with(&m->probes, message, &request, on_approval_checked, /* userdata= */ NULL, error);
+}
+
+int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_(job_request_done) JobRequest q = {};
+        const ScheduleEntry *booked;
         const char *on, *until;
         Manager *m = userdata;
         int r;
@@ -241,6 +289,18 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
                 if (r != 0)
                         return r;
         }
+
+        schedules_load(&all);
+        r = admin_timers_append(m->store.bus, &all);
+        if (r < 0)
+                return r;
+
+        const Schedule wanted = { .nodes = q.nodes, .options = q.options, .on = on, .until = until };
+
+        booked = schedule_find_booked(&all, &wanted);
+        if (booked && schedules_have_same_options(&booked->schedule, &wanted))
+                return confirm_schedule(m, message, booked, error);
+
         if (!q.options.installer_dir)
                 return store_schedule(message, /* cnf_record= */ NULL, error);
 

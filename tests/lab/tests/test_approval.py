@@ -70,6 +70,18 @@ class Approval(SiteCase):
         self.assertIn("Pending change in cluster.cnf: DH_UNRELATED: (not set) -> 1", journal)
         self.assertNotIn(PASSWORD, journal + json.dumps(job))
 
+    def test_booking_again_keeps_the_approval(self):
+        booking = ("schedule", AT, "--on=2098-01-01", *NEW)
+        self.prepend("DH_FIRST=1")
+        self.said(*booking)
+        before = self.said("schedule", "--json=short")
+
+        self.prepend("# CHG-7")
+        self.assertIn("nothing was changed", self.said(*booking))
+        self.prepend("DH_SECOND=1")
+        self.assertRegex(self.said(*booking, expect=REFUSED), f"DH_SECOND.*dhetcd unschedule {NEW[0]}")
+        self.assertEqual(self.said("schedule", "--json=short"), before)
+
     def test_routine_installer_run_and_deleted_setting(self):
         self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
         self.typed(f"sed -i '/^DH_NODE_COUNT=/,$d; 1i DH_JAVA_VERSION=21' {CNF}")

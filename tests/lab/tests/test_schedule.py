@@ -120,6 +120,23 @@ class Schedule(LabCase):
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
 
+    def test_2_booked_again(self):
+        options = ("--no-check", "--reason=CHG-1042", "--on", "2098-01-04 02:00", "--until", "05:00")
+        self.assertTrue(json.loads(self.dhetcd("schedule", "--json=short", address(2), address(3), *options).stdout)["changed"])
+        before = self.scheduled()
+
+        self.assertIn("nothing was changed", self.schedule(address(2), address(3), *options))
+        self.assertFalse(json.loads(self.dhetcd("schedule", "--json=short", address(3), address(2), *options).stdout)["changed"])
+        self.assertIn("is already scheduled", self.schedule(address(2), *options, expect=REFUSED))
+        for other in ("--reason=CHG-1043", "--until=06:00", "--on=2098-01-11 02:00", "--restart=always"):
+            self.assertIn("is already scheduled", self.schedule(address(2), address(3), *options, other, expect=REFUSED))
+        self.assertEqual(self.scheduled(), before)
+
+        self.lab.exec("dh1", ["systemctl", "stop", f"dhetcd-add@{address(2)}.timer"])
+        self.assertIn("stopped or masked", self.schedule(address(2), address(3), *options, expect=REFUSED))
+        self.unschedule(address(2))
+        self.assert_no_schedule()
+
     def test_2_date_in_another_time_zone(self):
         """The date is 07:00 on the host's clock, so 05:00 is the next day's."""
         argv = (address(2), "--no-check", "--on", "2098-01-04 02:00 America/New_York", "--until", "05:00")
