@@ -182,7 +182,8 @@ These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 
 *--until=*_HH:MM_[_:SS_]
 	The end of the maintenance window, in this host's time zone. A step starts only if the steps up to the
-	last promotion are expected to fit. If the window closes before that, the job is rolled back.
+	last promotion are expected to fit. If the window closes before that, the job is rolled back. A time that has
+	passed means the next day, and a window of more than 12 hours gets a warning.
 
 ## Scheduling
 

@@ -126,6 +126,34 @@ static int request_schedule(char **nodes) {
         return r < 0 ? client_fail(r) : client_call(bus, call, &reply);
 }
 
+/* `remark` explains how such a window comes about. */
+static void warn_if_unusual(uint64_t from, uint64_t window, const char *remark) {
+        _cleanup_free_ char *end = time_to_string(from + window, TIME_DAY);
+        char span[32];
+
+        if (window <= WINDOW_USUAL_MAX)
+                return;
+
+        span_to_string(window, span);
+        fprintf(stderr, "dhetcd: warning: the window lasts %s, until %s. --until=%s %s.\n", span, end, args.until,
+                remark);
+}
+
+void warn_of_long_window(void) {
+        _cleanup_free_ char *zone = copy_or_null(getenv("TZ"));
+        uint64_t now = now_real(), end;
+
+        if (!args.until || args.host) /* The time zone of another host is unknown. */
+                return;
+
+        use_time_of_host();
+        if (time_of_day_after(args.until, now, &end) >= 0)
+                warn_if_unusual(now, end - now, "means the next such time in this host's time zone");
+
+        if (zone && setenv("TZ", zone, /* overwrite= */ 1) >= 0)
+                tzset();
+}
+
 /* --on may name a time zone, and --until cannot. A window that was meant to last hours may thus last nearly a day. */
 static void print_window(uint64_t from, uint64_t window) {
         _cleanup_free_ char *end = time_to_string(from + window, TIME_DAY);
@@ -134,11 +162,7 @@ static void print_window(uint64_t from, uint64_t window) {
         span_to_string(window, span);
         if (args.json == JSON_OFF && !args.quiet)
                 printf("Window: %s, until %s\n", span, end);
-        if (window > WINDOW_USUAL_MAX)
-                fprintf(stderr,
-                        "dhetcd: warning: the window lasts %s, until %s. --until=%s is in this host's time zone, "
-                        "whichever zone --on names.\n",
-                        span, end, args.until);
+        warn_if_unusual(from, window, "is in this host's time zone, whichever zone --on names");
 }
 
 static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window, bool changed) {

@@ -10,6 +10,9 @@
 int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json);
 void schedules_print(const ScheduleList *schedules);
 
+/* For a job that starts now. An --until= that has just passed makes a window of almost a day. */
+void warn_of_long_window(void);
+
 /* What dhetcd-scheduled@.service does: if a date of the schedule of this node is due, its job is made and followed. */
 int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node);
 

@@ -204,6 +204,13 @@ class WithoutInstaller(Repetition):
         self.add_in_window(expect=ROLLED_BACK)
         self.assertIn("itself a repetition", self.assert_repeated("rolled-back")[1]["not_repeated"])
 
+    def test_window_of_almost_a_day(self):
+        for verb in (["add"], ["grow", "--yes", "--installer-dir=/nonexistent"]):
+            self.assertIn("warning: the window lasts 23h",
+                          self.said(*verb, "--require-odd", "--until", clock(-120), address(2), expect=REFUSED))
+        self.assertNotIn("the window lasts",
+                         self.said("add", "--require-odd", "--until", clock(3600), address(2), expect=REFUSED))
+
     def test_no_window(self):
         self.arm("run.generate.applied kill")
         self.dhetcd("add", address(2))
