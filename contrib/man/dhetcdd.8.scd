@@ -24,6 +24,10 @@ _/etc/systemd/system/dh-etcd.service.d/zz-dhetcd-restore.conf_
 _/run/systemd/system/dh-etcd.service.d/zz-dhetcd-stopped.conf_
 	During a defragmentation or a rollback.
 
+A removed member keeps _/etc/systemd/system/dh-etcd.service.d/dhetcd-removed.conf_, so that a supervisor such as monit
+cannot start etcd there on an empty data directory. That drop-in has no effect once the unit is enabled or the data is
+back, and an addition of the host removes it.
+
 Units that depend on *dh-etcd* stop with it. *dhetcd plan* lists them, and the job starts them again, except for
 *Type=oneshot* services and on a removed member.
 

@@ -3,6 +3,7 @@
 
 /* The job's side of stopping a member. Its host blocks the start, and later starts the units that stopped with it. */
 
+#include "systemd/stopped-member.h"
 #include "steps/examine.h"
 
 /* Names the units that systemd will stop together with a member, from the roster's facts. */
@@ -21,5 +22,4 @@ int member_refuse_unit(Work *w, Examined *x, Error **reterr) _must_check_;
 
 /* For a member that has left the cluster: stops and disables its etcd, and moves its data aside. The job must have
  * locked the host. */
-#define MEMBER_RETIRE_STEP "remove-stop" /* names the calls, and the folder of the data */
 int member_retire(Work *w, Host *h, Error **reterr) _must_check_;

@@ -17,6 +17,7 @@ host_sources = files(
   'method.c',
   'monit.c',
   'mount-drop-in.c',
+  'removed-drop-in.c',
   'places.c',
   'plain-start.c',
   'put-back.c',

@@ -13,6 +13,9 @@
 #define START_BLOCK_FOLDER "/etc/systemd/system/" DH_ETCD_UNIT ".d"
 #define START_BLOCK_PATH START_BLOCK_FOLDER "/zz-dhetcd-restore.conf" /* the name that 1.1.0 gave it */
 
+/* The step of the calls that stop a removed member. It also names the directory to which its data is moved. */
+#define MEMBER_RETIRE_STEP "remove-stop"
+
 typedef enum BlockScope {
         BLOCK_ACROSS_BOOTS,
         BLOCK_UNTIL_BOOT, /* for work after which, wherever it is cut short, a boot starts the right etcd or none */

@@ -19,6 +19,7 @@
 #include "etcd/etcd-log.h"
 #include "host/member.h"
 #include "host/mount-drop-in.h"
+#include "host/removed-drop-in.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/script-failure.h"
@@ -300,6 +301,10 @@ int enable_run(const Call *c, json_t **ret, Error **reterr) {
         int r;
 
         r = mount_drop_in_update(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = removed_drop_in_remove(c, reterr);
         if (r < 0)
                 return r;
 

@@ -6,11 +6,13 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "systemd/stopped-member.h"
 #include "systemd/unit-failure.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 #include "host/member.h"
 #include "host/mount-drop-in.h"
+#include "host/removed-drop-in.h"
 
 #define ELECTION_UNIT "dhetcd-etcd-election.service"
 #define ELECTION_START_TIMEOUT (10 * USEC_PER_SEC)
@@ -54,6 +56,19 @@ static void report_election_failure(const Call *c) {
         call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd had to wait for its election timeout: %s", failure);
 }
 
+/* The member has left the cluster already, so a drop-in that cannot be written does not hold up the job. */
+static int disable_removed_member(const Call *c, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = removed_drop_in_write(c, &why);
+        if (r < 0)
+                call_event(c, EVENT_WARNING, LOG_WARNING,
+                           "A supervisor could still start the removed member's etcd: %s", error_text(why, r));
+
+        return member_enable(c, false, reterr);
+}
+
 static int run_verb(const Call *c, const char *verb, Error **reterr) {
         if (streq(verb, "start"))
                 return member_start(c, reterr);
@@ -61,6 +76,8 @@ static int run_verb(const Call *c, const char *verb, Error **reterr) {
                 return member_stop(c, BLOCK_ACROSS_BOOTS, reterr);
         if (streq(verb, "restart"))
                 return member_restart(c, reterr);
+        if (streq(verb, "disable") && streq(c->step, MEMBER_RETIRE_STEP))
+                return disable_removed_member(c, reterr);
         if (streq(verb, "enable") || streq(verb, "disable"))
                 return member_enable(c, streq(verb, "enable"), reterr);
         if (streq(verb, "wait-for-mounts"))

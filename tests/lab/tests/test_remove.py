@@ -52,7 +52,14 @@ class Remove(LabCase):
             self.remove(3)
         writer.check(expect_writes=20)
         self.assert_removed(3)
+
+        # A supervisor such as monit starts the unit although it is disabled.
+        data = set(self.lab.host("dh3").path("/var/lib/etcd/dh").glob("*/*"))
+        self.assertIn("ssertion failed", self.lab.exec("dh3", ["systemctl", "start", "dh-etcd"], check=False).stderr)
+        self.assertEqual(set(self.lab.host("dh3").path("/var/lib/etcd/dh").glob("*/*")), data)
+
         self.add_again(3)
+        self.assertFalse(self.lab.host("dh3").path("/etc/systemd/system/dh-etcd.service.d/dhetcd-removed.conf").exists())
 
     def test_2_leader(self):
         target = next(m for m in self.look()["members"] if m["address"] == address(2))
