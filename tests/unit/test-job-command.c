@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <time.h>
+
 #include "test-util.h"
 
 #include "basic/string-util.h"
@@ -78,10 +80,28 @@ static void test_typed_options_are_kept(void **state) {
                 }
 }
 
+static void test_time_of_the_next_attempt(void **state) {
+        _cleanup_free_ char *after_past = NULL, *after_early_start = NULL;
+        struct tm tm = {};
+
+        assert_int_equal(setenv("TZ", "UTC", 1), 0);
+        tzset();
+
+        after_past = same_time_next_week(&(JobOptions){ .scheduled_for = "2020-01-04 02:00:00 UTC" });
+        assert_non_null(strptime(after_past, "%Y-%m-%d 02:00", &tm));
+        tm.tm_hour = 2;
+        assert_in_range(timegm(&tm) - time(NULL), 0, 7 * 86400);
+        assert_int_equal(tm.tm_wday, 6);
+
+        after_early_start = same_time_next_week(&(JobOptions){ .scheduled_for = "2099-01-03 02:00:00 UTC" });
+        assert_string_equal(after_early_start, "2099-01-03 02:00");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_commands),
                 cmocka_unit_test(test_typed_options_are_kept),
+                cmocka_unit_test(test_time_of_the_next_attempt),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -36,7 +36,7 @@
 
 /* The window is still open when the job ends. */
 #define NIGHT(...) { .scheduled_for = "2099-01-03 02:00:00 UTC", .until = "05:00", .deadline = UINT64_MAX, __VA_ARGS__ }
-#define NEXT_NIGHT " --on='2099-01-10 02:00' --until=05:00"
+#define NEXT_NIGHT " --on='2099-01-03 02:00' --until=05:00"
 #define BETWEEN_RUNS .members = LIST("a"), .unfinished = "x", .new_nodes = LIST("b", "c"),                             \
                      .edited = CNF(.others = LIST("b", "c")), .installed = FITS
 #define GIVE_UP "cnf-remove: dhetcd cnf remove" AT " b c\n"
