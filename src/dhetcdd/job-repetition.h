@@ -7,9 +7,9 @@
 #include "protocol/job-notes.h"
 #include "services/may-act.h"
 
-/* Returns whether a job that was refused or rolled back, or has failed, is repeated. `facts` has what only dhetcdd knows,
- * and the rest is taken from the record and the notes. If not, *ret_why is a clause that follows "because", or NULL if
- * nobody would expect a repetition. A pure function; `now` is CLOCK_REALTIME. */
+/* Returns whether a job that was refused or rolled back, or has failed, is repeated. If not, *ret_why is a clause that
+ * follows "because", or NULL if nobody would expect a repetition. `facts` needs only what the record and the notes do
+ * not show. A pure function; `now` is CLOCK_REALTIME. */
 bool repetition_is_due(ActFacts facts, const JobRecord *record, const JobNotes *notes, uint64_t now,
                        const char **ret_why);
 
@@ -20,5 +20,5 @@ Job *job_new_repetition(const JobQueue *q, const Job *j, const char *jobs_dir, b
 /* Returns the job that repeats `j`, or NULL. */
 Job *job_find_repetition(const JobQueue *q, const Job *j);
 
-/* Returns whether a request takes precedence over a repetition. One that changes nothing, such as a preview, does not. */
+/* Returns whether a request takes precedence over a repetition. A preview or a backup does not. */
 bool request_supersedes_repetition(const JobKind *kind, const JobOptions *options);

@@ -19,8 +19,8 @@ bool dispatcher_job_outlives_stop(const Dispatcher *d, const Job *j);
 /* Handles the stop of a unit that has requested an open job. Returns true if the job continues without the unit. */
 bool dispatcher_stop(Dispatcher *d, Job *j);
 
-/* Returns the repetition of an interrupted job that would give way to a person's request, because it has not started the
- * installer. Returns NULL if there is none. */
+/* Returns the repetition of an interrupted job that would give way to a person's request, because it has not started
+ * the installer. Returns NULL if there is none. */
 Job *dispatcher_find_yielding(const Dispatcher *d);
 
 /* Cancels that repetition. Call it once the request has been accepted. */
