@@ -32,6 +32,22 @@ The output of the scripts and the installer goes to the journal. dhetcd masks th
 Masking does not recognize an encoded password, or without its name a new one or one of up to three characters. It
 does not cover a script's own log files.
 
+## The trial of the scripts
+
+A job tries the generator and the packager before a first installer run, so that a script that cannot work is found
+before Deephaven stops. *dhetcd schedule* tries them too, unless it has *--no-check* or *--rehearse*. *dhetcd plan* and
+*dhetcd doctor* run no script. The trial is skipped when an interrupted job is repeated, and when a stopped Deephaven is
+waiting for the installer.
+
+Both scripts run on one member, and everything that they write is discarded, except for the sudo logs. The generator runs
+as it does in a job, so its failure refuses the job or the schedule. The packager is meant for a new node, so it runs
+without systemd, monit or a network. Its failure refuses only if its last error is a forbidden write, an unanswered
+question, or a missing command or variable. Any other failure is a warning, and so is every failure if the installer may
+install another version of Deephaven.
+
+The trial does not run _enable_dh_etcd_systemd.sh_, and cannot see the scripts and settings of the new nodes. To test
+those, install etcd there and run *dhetcd rehearse*.
+
 # THE DH-ETCD UNIT
 
 The _etcd user_ is the *User=* of _dh-etcd.service_. If the unit does not exist yet or runs as root, it is the owner of

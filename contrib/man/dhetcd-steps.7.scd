@@ -75,7 +75,8 @@ A job with the installer runs the first four of these steps before the others. S
 *dhetcd-install*(1).
 
 *examine*
-	Runs the checks that are possible before the installer.
+	Runs the checks that are possible before the installer. If the installer has to run first, this step also tries the
+	Deephaven scripts on copies; see *dhetcd-site*(7).
 
 *first-backup*
 	Backs up the etcd data, under an ID of its own.

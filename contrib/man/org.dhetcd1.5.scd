@@ -23,7 +23,8 @@ No method waits for a job.
 	for other jobs, and so does "grow" with *gather*. Others fail with *Busy*.
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	Returns what *StartJob* would do.
+	Returns what *StartJob* would do. With the flag 1, it also tries the Deephaven scripts as *dhetcd schedule* does, which
+	needs the polkit action of that job.
 
 *CancelJob*(_s_ job)
 	Like *dhetcd cancel*, which terminates a running installer.

@@ -123,6 +123,7 @@ void request_set(const char *name, json_t *value);
 /* The nodes, options and flags of StartJob, Plan and Schedule, from `args`. `window`: how long it may take then, in
  * microseconds; 0: not said. */
 int client_append_request(sd_bus_message *call, char **nodes, uint64_t window);
+int client_append_flagged_request(sd_bus_message *call, char **nodes, uint64_t window, uint64_t flags);
 int client_error(const sd_bus_error *error); /* says it, and returns the exit code for it */
 
 /* password-agent.c: asks for passwords on the terminal, where there is one and it is needed. */

@@ -4,7 +4,7 @@ deephaven = declare_dependency(
   link_with : static_library('deephaven',
     'authorities.c', 'downgrade.c', 'installation-host.c', 'installer-answer.c', 'installer-output.c', 'installer.c',
     'login-environment.c', 'monit-output.c', 'package-archive.c',
-    'package-check.c', 'package-config.c', 'package-listing.c', 'package.c', 'port-test.c',
+    'package-check.c', 'package-config.c', 'package-listing.c', 'package-nodes.c', 'package.c', 'port-test.c',
     'secrets.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
     'tls/client-dates.c', 'tls/losses.c',

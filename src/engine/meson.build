@@ -68,6 +68,7 @@ engine_sources = files(
   'steps/generate.c',
   'steps/lock.c',
   'steps/nodes.c',
+  'steps/script-trial.c',
   'steps/trial.c',
   'steps/unlock.c',
   'steps/verify.c',

@@ -9,6 +9,7 @@
 #include "deferred-refusal.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
+#include "engine/steps/script-trial.h"
 #include "forecast.h"
 #include "gather.h"
 #include "inspect/checks/check.h"
@@ -128,6 +129,14 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
 
         if (r < 0)
                 return r;
+
+        /* For a job with the installer, the examination has tried the scripts. */
+        if (w->tries_scripts && !w->request->kind->runs_installer) {
+                r = script_trial_pass(w, /* may_be_replaced= */ false, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         if (journal_drops_steps())
                 warn(w, "The journal of this host does not store the level info, so it will lack the steps of the job. "
                         "For the fix, run: dhetcd doctor");
@@ -148,6 +157,7 @@ static json_t *answer_plan(Work *w, const ProbeRequest *request) {
         int r;
 
         w->shows_plan = true;
+        w->tries_scripts = request->try_scripts;
         r = forecast_or_refuse(w, &cluster, &forecast, &why);
 
         for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)

@@ -49,6 +49,7 @@ struct Work {
         const char *given_up;      /* why the repetition of an interrupted job ends before its next step; static */
         bool shows_plan;           /* the probe answers the bus method Plan, and is not part of the doctor */
         struct Deferred *deferred; /* see deferred-refusal.h; NULL unless the probe collects its obstacles */
+        bool tries_scripts;        /* the probe checks a job that is being scheduled; see steps/script-trial.h */
 
         Reconnector *reconnector;     /* NULL for a probe */
         _Atomic bool waited_in_vain;  /* see work_stop_waiting() */

@@ -67,6 +67,7 @@ host_sources = files(
   'methods/survey.c',
   'methods/try-logins.c',
   'methods/try-member.c',
+  'methods/try-scripts.c',
   'methods/undo.c',
   'methods/unpack.c',
   'scripts/covers.c',

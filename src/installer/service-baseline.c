@@ -6,6 +6,7 @@
 #include "deephaven/installation-host.h"
 #include "disk/own-address.h"
 #include "engine/deferred-refusal.h"
+#include "engine/steps/script-trial.h"
 #include "examination.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -134,6 +135,19 @@ static int check_approval_and_obstacles(Work *w, const DeephavenFacts *facts, si
         return obstacles_check(w, facts, n, reterr);
 }
 
+/* A job tries the scripts only before a first installer run, because a failing script stops Deephaven only then. A
+ * repetition has no time to lose, and neither has a job whose installer a stopped Deephaven is waiting for. */
+static bool should_try_scripts(const Work *w, const DeephavenFacts *facts, size_t n) {
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+
+        if (deephaven_is_running(facts, n) != FACT_YES && installation_is_unfinished(&earlier))
+                return false;
+        if (!w->transaction)
+                return w->tries_scripts && !work_is_refused(w);
+
+        return !w->request->kind->rehearses && !w->request->options.repeats && !install_skips_first_run(w);
+}
+
 int install_examine_nodes(Work *w, Error **reterr) {
         bool is_real = w->transaction && !w->request->kind->rehearses;
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
@@ -157,5 +171,9 @@ int install_examine_nodes(Work *w, Error **reterr) {
                                    "The job can neither check nor start Deephaven's processes on %s: %s", host->host,
                                    host->error);
 
-        return check_approval_and_obstacles(w, hosts.facts, hosts.n, reterr);
+        r = check_approval_and_obstacles(w, hosts.facts, hosts.n, reterr);
+        if (r < 0 || !should_try_scripts(w, hosts.facts, hosts.n))
+                return r;
+
+        return script_trial_pass(w, install_may_upgrade(w), reterr);
 }

@@ -2,6 +2,8 @@
 
 #include "host-answers.h"
 
+#include "basic/problem.h"
+
 DEFINE_RECORD(RecallAnswer, recall_answer,
         FIELD(known),
         FIELD(job),
@@ -36,6 +38,12 @@ DEFINE_RECORD(ChangesAnswer, changes_answer,
 
 DEFINE_RECORD(ScriptOutputAnswer, script_output_answer,
         FIELD(lines, .required = true));
+
+DEFINE_RECORD(TryScriptsAnswer, try_scripts_answer,
+        FIELD_RECORD(problem, problem),
+        FIELD(of_packager, .empty = EMPTY_OMIT),
+        FIELD(certain, .empty = EMPTY_OMIT),
+        FIELD(timed_out, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(SettingsAnswer, settings_answer,
         FIELD(values, .required = true),

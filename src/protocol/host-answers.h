@@ -62,6 +62,16 @@ typedef struct ScriptOutputAnswer {
 } ScriptOutputAnswer;
 DECLARE_RECORD(ScriptOutputAnswer, script_output_answer);
 
+/* Is empty if the scripts have worked. If they could not be run at all, the call fails instead. */
+typedef struct TryScriptsAnswer {
+        Pool *pool;
+        const Error *problem;
+        bool of_packager; /* otherwise the generator has failed */
+        bool certain;     /* the conditions of the trial, apart from its timeout, are not the cause */
+        bool timed_out;
+} TryScriptsAnswer;
+DECLARE_RECORD(TryScriptsAnswer, try_scripts_answer);
+
 /* The settings of config.yaml that all members share. The files that they name may be secrets. */
 typedef struct SettingsAnswer {
         Pool *pool;

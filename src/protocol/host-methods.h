@@ -56,6 +56,7 @@ typedef enum MethodFlags {
         X(ManageBackups, manage_backups, 0)                                                                            \
         X(TryLogins, try_logins, 0)                                                                                    \
         X(TryStart, try_start, METHOD_ADMIN | METHOD_SHARED)                                                           \
+        X(TryScripts, try_scripts, METHOD_ADMIN)                                                                       \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(RevokeKey, revoke_key, 0)                                                                                    \
         X(Settings, settings, 0)                                                                                       \

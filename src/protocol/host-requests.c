@@ -127,6 +127,10 @@ DEFINE_RECORD(TryUnpackRequest, try_unpack_request,
         FIELD(cluster_id, .required = true),
         FIELD(without_clients));
 
+DEFINE_RECORD(TryScriptsRequest, try_scripts_request,
+        FIELD_RECORD(generate, generate_request, .required = true),
+        FIELD(number, .required = true));
+
 DEFINE_RECORD(ConfigureRequest, configure_request,
         FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(check, .empty = EMPTY_OMIT),

@@ -187,6 +187,14 @@ typedef struct TryUnpackRequest {
         bool without_clients;   /* the packager finds no client folders, as on a node without Deephaven */
 } TryUnpackRequest;
 
+/* Runs the generator and then the packager on a member, and discards all that they write. The timeout of the call is
+ * for all scripts together. */
+typedef struct TryScriptsRequest {
+        Pool *pool;
+        const GenerateRequest *generate;
+        const char *number; /* of this member in the package */
+} TryScriptsRequest;
+
 /* Edits the files of a host that has a configuration. */
 typedef struct ConfigureRequest {
         Pool *pool;
@@ -333,6 +341,7 @@ typedef struct FetchCopyRequest {
         X(StoreCopy, store_copy)                                                                                       \
         X(FetchCopy, fetch_copy)                                                                                       \
         X(TryMember, try_member)                                                                                       \
+        X(TryScripts, try_scripts)                                                                                     \
         X(RevokeKey, revoke_key)                                                                                       \
         X(SetTimer, set_timer)                                                                                         \
         HOST_CHANGE_REQUESTS(X)

@@ -9,6 +9,12 @@
 #include "forecast.h"
 #include "job-options.h"
 
+/* The flag of the bus method Plan with which it also tries the Deephaven scripts. */
+#define PLAN_TRY_SCRIPTS UINT64_C(1)
+
+/* Each message about that trial starts with these words. */
+#define SCRIPT_TRIAL "The trial of the Deephaven scripts"
+
 /* An empty request asks for the status of the cluster. */
 typedef struct ProbeRequest {
         Pool *pool;
@@ -28,6 +34,7 @@ typedef struct ProbeRequest {
         const char *kind; /* of the job whose plan is wanted */
         char *const *nodes;
         JobOptions options;
+        bool try_scripts;
 } ProbeRequest;
 DECLARE_RECORD(ProbeRequest, probe_request);
 

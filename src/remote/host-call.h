@@ -20,6 +20,9 @@ typedef struct HostBytes {
 int host_client_call_bytes(HostClient *h, const char *method, json_t *request, HostBytes *bytes, uint64_t timeout,
                            json_t **ret, Error **reterr) _must_check_;
 
+/* Sets *reterr to a checked copy of an error that the host has sent, unless that has no cause. Returns `error`. */
+int host_client_accept_problem(const HostClient *h, const Error *sent, int error, Error **reterr);
+
 /* Returns the error for a malformed answer. */
 int host_client_bad_answer(const HostClient *h, const char *method, Error **reterr);
 

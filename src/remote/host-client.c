@@ -18,6 +18,7 @@
 
 /* What a script or a job in systemd may take is the host's to watch; the call itself waits this much longer. */
 #define PROCESS_GRACE (75 * USEC_PER_SEC)
+#define TRY_SCRIPTS_GRACE (20 * USEC_PER_SEC) /* shorter, because the check of a schedule has to finish in time */
 
 /* Adds the members of `call` to a method's arguments, which it takes. */
 static json_t *for_call(const HostCall *call, json_t *arguments) {
@@ -283,6 +284,22 @@ int host_try_member(HostClient *h, const char *job, const char *step, const TryM
 int host_try_start(HostClient *h, uint64_t timeout, TrialAnswer *ret, Error **reterr) {
         return ask(h, HOST_METHOD(TryStart), for_call(&(HostCall){ .timeout = timeout }, json_object()),
                    timeout + 5 * USEC_PER_SEC, trial_answer_type(), ret, reterr);
+}
+
+int host_try_scripts(HostClient *h, const char *job, const char *step, const TryScriptsRequest *request,
+                     uint64_t timeout, TryScriptsAnswer *ret, Error **reterr) {
+        const HostCall call = { .job = job, .step = step, .timeout = timeout };
+        int r;
+
+        r = ask(h, HOST_METHOD(TryScripts), for_call(&call, try_scripts_request_write(request)),
+                timeout + TRY_SCRIPTS_GRACE, try_scripts_answer_type(), ret, reterr);
+        if (r < 0 || !ret->problem)
+                return r;
+        if (ret->problem->n_reasons == 0)
+                return host_client_bad_answer(h, "TryScripts", reterr);
+
+        (void) host_client_accept_problem(h, ret->problem, -EREMOTEIO, reterr);
+        return 1;
 }
 
 int host_fill_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, Error **reterr) {

@@ -164,6 +164,11 @@ int host_fill_data_directory(HostClient *h, const char *job, const char *step, u
 int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
                     TrialAnswer *ret, Error **reterr) _must_check_;
 
+/* TryScripts() needs no lock, and `job` and `step` may be NULL. Returns 0 if the scripts have worked. Returns 1 if one
+ * has failed, and sets *reterr to that failure. */
+int host_try_scripts(HostClient *h, const char *job, const char *step, const TryScriptsRequest *request,
+                     uint64_t timeout, TryScriptsAnswer *ret, Error **reterr) _must_check_;
+
 /* TryStart(): tests that etcd starts with the live configuration and empty data. It needs no lock. */
 int host_try_start(HostClient *h, uint64_t timeout, TrialAnswer *ret, Error **reterr) _must_check_;
 

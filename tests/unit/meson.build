@@ -89,6 +89,7 @@ else
     'retention' : [[], disk],
     'roster' : [[], kinds],
     'schedule' : [[], disk],
+    'script-cause' : [['../../src/host/scripts/script-cause.c'], basic],
     'secrets' : [['../../src/host/scripts/dialog.c'], disk],
     'skeleton' : [[], kinds],
     'snapshot' : [['snapshot-fixture.c'], txn],

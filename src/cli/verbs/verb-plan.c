@@ -174,17 +174,50 @@ static void print_hazards(const PlanAnswer *v) {
                         field_print(&layout, "Note", *text, NULL);
 }
 
-static void print_command(const char *kind, const PlanAnswer *v) {
+static void warn_of_script_trial(const PlanAnswer *v) {
+        STRV_FOREACH (text, v->hazards)
+                if (strncmp(*text, SCRIPT_TRIAL, strlen(SCRIPT_TRIAL)) == 0)
+                        print_clean_line(stderr, "dhetcd: warning: %s", *text);
+}
+
+/* Returns the command that starts a job of this kind with the plan's options and nodes. Caller frees. */
+static char *command_like_plan(const char *kind, const PlanAnswer *v) {
         JobCommand command = { kind, args.options, job_kind_from_string(kind)->nodes_max > 0 ? v->nodes : NULL };
-        _cleanup_free_ char *text = NULL;
 
         /* These options were typed just now, so neither is a default or has expired. */
         command.options.overrides_restart = true;
         command.options.until = args.until;
         command.options.deadline = UINT64_MAX;
 
-        text = job_command(&command);
-        printf("Nothing was changed. To start the job, run: %s\n", text);
+        return job_command(&command);
+}
+
+static bool runs_scripts(const Forecast *forecast) {
+        FOREACH_ITEM (s, forecast, steps)
+                if (streq(s->step, "generate") && !s->skipped)
+                        return true;
+        return false;
+}
+
+static void print_untested_scripts(const char *kind, const PlanAnswer *v) {
+        _cleanup_free_ char *command = NULL;
+
+        if (!runs_scripts(v->forecast))
+                return;
+
+        if (!job_kind_from_string(kind)->adds || job_is_replacement(kind)) {
+                puts("The plan has not run the Deephaven scripts.");
+                return;
+        }
+
+        command = command_like_plan("rehearse", v);
+        printf("The plan has not run the Deephaven scripts. To test them, run: %s\n", command);
+}
+
+static void print_command(const char *kind, const PlanAnswer *v) {
+        _cleanup_free_ char *command = command_like_plan(kind, v);
+
+        printf("Nothing was changed. To start the job, run: %s\n", command);
 }
 
 /* While another job runs; all others are refused then. */
@@ -202,6 +235,8 @@ static void print_plan(const char *kind, const PlanAnswer *v, const char *runnin
         if (!v->refused)
                 print_planned_steps(v);
         print_hazards(v);
+        if (!v->refused)
+                print_untested_scripts(kind, v);
         if (*running)
                 printf("Job %s is running, so this one would %s.\n", running,
                        would_wait(kind) ? "wait for its turn" : "be refused (exit code 75)");
@@ -245,6 +280,7 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
         _cleanup_free_ char *running = NULL;
         _cleanup_(plan_answer_done) PlanAnswer plan = {};
         _cleanup_json_ json_t *json = NULL;
+        bool tries_scripts = use == PLAN_REFUSAL && !args.rehearse; /* A rehearsal has just run them. */
         int k, r;
 
         k = client_begin("Plan", &bus, &call);
@@ -252,7 +288,7 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
                 return k;
         r = sd_bus_message_append_basic(call, 's', kind);
         if (r >= 0)
-                r = client_append_request(call, nodes, window);
+                r = client_append_flagged_request(call, nodes, window, tries_scripts ? PLAN_TRY_SCRIPTS : 0);
         if (r < 0)
                 return client_fail(r);
         k = client_call_json(bus, call, &json);
@@ -276,7 +312,8 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
         if (args.installer_dir && args.json == JSON_OFF && !args.quiet) {
                 print_pending_changes(plan.pending_changes, plan.n_pending_changes);
                 print_hazards(&plan);
-        }
+        } else
+                warn_of_script_trial(&plan);
         return EXIT_DONE;
 }
 

@@ -8,7 +8,7 @@
 typedef enum PlanUse {
         PLAN_SHOW,
         PLAN_ASK,     /* a question follows it */
-        PLAN_REFUSAL, /* for a schedule: only a refusal is shown, and the installer's version joins the request */
+        PLAN_REFUSAL, /* for a schedule: tries the scripts, shows only a refusal, and notes the installer's version */
 } PlanUse;
 
 /* Asks what a job of this kind would do, and prints it. `window` is as of client_append_request(). An exit code. */

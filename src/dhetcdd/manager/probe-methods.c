@@ -47,7 +47,7 @@ int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error
 }
 
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_(job_request_done) JobRequest q = {};
+        _cleanup_(job_request_done) JobRequest q = { .known_flags = PLAN_TRY_SCRIPTS };
         _cleanup_free_ Error *why = NULL;
         Manager *m = userdata;
         const char *dir;
@@ -73,6 +73,16 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                         return r;
         }
 
+        /* The scripts run as root, so trying them takes the right to start the job. */
+        if (q.flags & PLAN_TRY_SCRIPTS) {
+                r = manager_ask(m, message, q.kind->action, q.nodes,
+                                (const char *const[]){ "kind", q.kind->name, "dir", dir ?: "", "old",
+                                                       q.options.old ?: "", NULL },
+                                manager_method_plan, error);
+                if (r != 0)
+                        return r;
+        }
+
         r = job_request_window(&q.options, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
@@ -83,6 +93,11 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         if (r < 0)
                 return manager_set_error(error, r, why);
 
-        return probe_begin(&m->probes, message,
-                           &(ProbeRequest){ .kind = q.kind->name, .nodes = q.nodes, .options = q.options }, error);
+        const ProbeRequest request = {
+                .kind = q.kind->name,
+                .nodes = q.nodes,
+                .options = q.options,
+                .try_scripts = q.flags & PLAN_TRY_SCRIPTS,
+        };
+        return probe_begin(&m->probes, message, &request, error);
 }

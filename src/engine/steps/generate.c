@@ -7,7 +7,7 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "deephaven/package.h"
+#include "deephaven/package-nodes.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/hosts.h"
@@ -19,22 +19,7 @@ static char *generated_path(const Work *w) {
         return format("%s/%s/package/dh_etcd_config.tgz", DHETCD_HOST_DIR, w->job);
 }
 
-/* 1: where it has a config.yaml for one member by name, it has one for each. */
-static int has_every_config(const PackageInfo *package, Error **reterr) {
-        const char *missing = NULL;
-        bool any = false;
-
-        STRV_FOREACH (name, package->names) {
-                if (strv_contains(package->configured, *name))
-                        any = true;
-                else if (!missing)
-                        missing = *name;
-        }
-        return any && missing ? fail(reterr, -EUCLEAN, "the package has no config.yaml for '%s'", missing) : 1;
-}
-
-/* Addresses of the members and of the job's nodes, by number: as the generator names them. Caller frees. */
-static char **all_nodes(const Work *w) {
+char **package_nodes(const Work *w) {
         _cleanup_strv_ char **nodes = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -43,28 +28,16 @@ static char **all_nodes(const Work *w) {
         return TAKE_PTR(nodes);
 }
 
-/* 1: the package has all of them, in our order, and the cluster's ID. The names in it count the nodes from 1; a new one
- * gets ours when it is unpacked. */
-static int package_covers(Work *w, const PackageInfo *package, Error **reterr) {
-        _cleanup_strv_ char **nodes = all_nodes(w);
+unsigned place_in_package(const Work *w, const Host *node) {
+        unsigned place = 0;
 
-        if (strv_length(package->nodes) == 0) /* only the packager can tell, when the new nodes unpack it */
-                return 1;
-        if (!streq(package->cluster_id, w->roster.cluster_id))
-                return fail(reterr, -EUCLEAN, "the package is for cluster %s instead of %s",
-                            package->cluster_id ?: "(none)", w->roster.cluster_id);
-        if (strv_length(package->nodes) != strv_length(nodes))
-                return fail(reterr, -EUCLEAN, "the package lists %zu nodes instead of %zu", strv_length(package->nodes),
-                            strv_length(nodes));
-        for (size_t i = 0; nodes[i]; i++)
-                if (!streq(package->nodes[i], nodes[i]))
-                        return fail(reterr, -EUCLEAN, "the package has %s as node %zu instead of %s", package->nodes[i],
-                                    i + 1, nodes[i]);
-        return has_every_config(package, reterr);
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                place += h->number > 0 && h->number <= node->number;
+        return place;
 }
 
 static int call_generator(Work *w, Error **reterr) {
-        _cleanup_strv_ char **nodes = all_nodes(w);
+        _cleanup_strv_ char **nodes = package_nodes(w);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
 
         if (!nodes)
@@ -137,6 +110,7 @@ static int trust_package(Work *w, const char *path, Error **reterr) {
 static int generate_apply(Work *w, Error **reterr) {
         _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
         _cleanup_(package_info_freep) PackageInfo *package = NULL;
+        _cleanup_strv_ char **nodes = package_nodes(w);
         int r;
 
         r = on_hosts(w, is_member, describe_host, reterr);
@@ -151,7 +125,7 @@ static int generate_apply(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = package_covers(w, package, reterr);
+        r = package_check_nodes(package, w->roster.cluster_id, nodes, reterr);
         if (r < 0)
                 return r;
 

@@ -6,6 +6,12 @@
 #include "basic/certificates.h"
 #include "engine/work.h"
 
+/* Returns the addresses of the members and the new nodes, in the order of their numbers. Caller frees. */
+char **package_nodes(const Work *w);
+
+/* Returns the number of a node in the package, which counts from 1 without gaps. */
+unsigned place_in_package(const Work *w, const Host *node);
+
 /* Sends the job's package to a host. */
 int deliver_package(Work *w, Host *h, Error **reterr) _must_check_;
 

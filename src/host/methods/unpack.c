@@ -4,6 +4,8 @@
  * there it is checked, since a script that says it succeeded may have done half of its work, and config.yaml gets
  * what this cluster has of its own. TryUnpack does the same on a member, and discards the copies. */
 
+#include "unpack.h"
+
 #include <dirent.h>
 #include <limits.h>
 #include <sys/stat.h>
@@ -84,6 +86,21 @@ static int check_unpacked(const Stage *s, const char *package, Error **reterr) {
 
         text = strv_join(list, "; ");
         return fail(reterr, -EUCLEAN, "%s", text);
+}
+
+static int unpack_clients(const Call *c, const Stage *s, Error **reterr) {
+        _cleanup_free_ char *package = call_package_path(c);
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = script_run_packager(c, s, "unpackage-client", NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_unpacked(s, package, &why);
+        if (r < 0)
+                return fail(reterr, r, "the Deephaven scripts reported success, but %s", CAUSE(why, r));
+        return 0;
 }
 
 /* A new node may have clients of the cluster already, and the packager overwrites their folders. Their endpoints and
@@ -219,7 +236,6 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_(kept_clients_done) KeptClients kept = {};
         _cleanup_free_ char *package = call_package_path(c);
-        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = package_inspect(package, &info, reterr); /* before any script sees it */
@@ -235,12 +251,9 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         r = unpack_server(c, stage, reterr);
         if (r < 0)
                 return r;
-        r = script_run_packager(c, stage, "unpackage-client", NULL, reterr);
+        r = unpack_clients(c, stage, reterr);
         if (r < 0)
                 return r;
-        r = check_unpacked(stage, package, &why);
-        if (r < 0)
-                return fail(reterr, r, "the Deephaven scripts reported success, but %s", CAUSE(why, r));
 
         r = clients_put_back(stage, &kept, reterr);
         if (r < 0)
@@ -341,4 +354,28 @@ static int unpack_as_new_node(const Call *c, const Stage *stage, Error **reterr)
 
 int try_unpack_run(const Call *c, json_t **ret, Error **reterr) {
         return stage_try(c, unpack_as_new_node, reterr);
+}
+
+static uint64_t time_until(uint64_t deadline) {
+        uint64_t now = now_boot();
+
+        return deadline > now + USEC_PER_SEC ? deadline - now : USEC_PER_SEC;
+}
+
+int unpack_try_packager(const Call *c, const Stage *stage, const char *number, uint64_t deadline, Error **reterr) {
+        Call unpack = *c;
+        int r;
+
+        r = empty_copy(stage, DH_ETCD_DIR, reterr);
+        if (r < 0)
+                return r;
+
+        unpack.request.unpack.number = number;
+        unpack.request.call.timeout = time_until(deadline);
+        r = unpack_server(&unpack, stage, reterr);
+        if (r < 0)
+                return r;
+
+        unpack.request.call.timeout = time_until(deadline);
+        return unpack_clients(&unpack, stage, reterr);
 }

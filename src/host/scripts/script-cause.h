@@ -7,3 +7,7 @@
 
 /* Returns whether the line reports a write to a read-only file system. */
 bool script_line_reports_read_only(const char *line);
+
+/* Returns whether the last error in a failed script's output is a forbidden write, an unanswered prompt, or a missing
+ * command or variable. Such a script would fail without isolation too. */
+bool script_output_is_conclusive(char *const *lines);

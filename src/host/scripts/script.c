@@ -446,13 +446,13 @@ static int copy_log_folders(Surroundings *around, Error **reterr) {
         return 0;
 }
 
-/* An isolated script gets a copy of whatever another script may write, except sudo's logs. */
-static int prepare_isolated(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
+/* A script that must leave no trace gets a copy of whatever another script may write, except sudo's logs. */
+static int prepare_discarded(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
         _cleanup_(surroundings_done) Surroundings usual = { .sudo_logs = strv_copy(around->sudo_logs) };
         DataPlace data;
         int r;
 
-        if (data_place_find_own(&data, NULL) >= 0 && !path_is_below(data.path, DH_ETCD_DATA_ROOT))
+        if (is_isolated(s) && data_place_find_own(&data, NULL) >= 0 && !path_is_below(data.path, DH_ETCD_DATA_ROOT))
                 strv_append(&around->hidden, data.path);
 
         r = find_writable(s, config, &usual, reterr);
@@ -482,8 +482,9 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
         if (r < 0)
                 return r;
 
-        if (is_isolated(s))
-                return prepare_isolated(s, config, around, reterr);
+        /* Without the host's lock, no rollback would undo the script's writes. */
+        if (is_isolated(s) || !(c->flags & METHOD_LOCKED))
+                return prepare_discarded(s, config, around, reterr);
 
         r = find_writable(s, config, around, reterr);
         if (r < 0)
@@ -502,12 +503,18 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
 static struct {
         char program[NAME_MAX + 1];
         char **lines;
+        bool started; /* its sandbox was set up, and the script itself has run */
 } last_run;
 
 void script_add_evidence(Error **error) {
         if (last_run.lines)
                 error_attach(error,
                              &(Quotation){ .source = last_run.program, .lines = last_run.lines, .restricted = true });
+}
+
+bool script_has_run(char *const **ret_lines) {
+        *ret_lines = last_run.lines;
+        return last_run.started;
 }
 
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
@@ -519,6 +526,9 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         r = unit_read_state(c->bus, unit, &state, reterr);
         if (r < 0)
                 return r;
+
+        last_run.started = !unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE &&
+                           !streq(job_result, "canceled");
         if (streq(job_result, "done") && streq(state.result, "success"))
                 return 0;
 
@@ -577,6 +587,8 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
         _cleanup_(surroundings_done) Surroundings around = {};
         _cleanup_(config_freep) Config *config = NULL;
         int r;
+
+        last_run.started = false;
 
         if (access(s->argv[0], X_OK) < 0) {
                 int error = -errno;

@@ -27,6 +27,10 @@ int script_run_packager(const Call *c, const Stage *stage, const char *action, c
  * may still be the cause of a failure. */
 void script_add_evidence(Error **error);
 
+/* Returns whether the last script of this process was really started, so that its result says something about the
+ * script. *ret_lines receives its last lines, which are borrowed and may be NULL. */
+bool script_has_run(char *const **ret_lines);
+
 /* "dhetcd-host exec", the main process of a script's unit. Where one mount is denied, systemd 239 silently starts a
  * unit without any. So the script is executed only if etcd's data, on the file system `live_device`, is hidden.
  * Returns an exit status. */

@@ -70,8 +70,5 @@ int start_check_unit(Work *w, Host *node, Error **reterr) _must_check_;
  * node's own facts are used, which must then be those after "unpack". */
 int members_find_lacking(Work *w, Lacking *ret, Error **reterr) _must_check_;
 
-/* The generator numbers all nodes by their order, whatever numbers the members have. */
-unsigned place_in_package(Work *w, const Host *node);
-
 /* Does the work of the step "unpack" now, unless it is done. That step then has nothing left to do. */
 int unpack_early(Work *w, Error **reterr) _must_check_;

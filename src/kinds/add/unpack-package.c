@@ -17,14 +17,6 @@
 #include "inspect/data-access.h"
 #include "shared-settings.h"
 
-unsigned place_in_package(Work *w, const Host *node) {
-        unsigned place = 0;
-
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                place += h->number > 0 && h->number <= node->number;
-        return place;
-}
-
 static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, Error **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
         _cleanup_json_ json_t *values = NULL;

@@ -7,6 +7,7 @@
 #include <assert.h>
 
 #include "basic/error.h"
+#include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
 #include "hooks/client-servers.h"
 #include "engine/gather.h"

@@ -68,7 +68,7 @@ def check_break(script, mode):
     if script in PROCESSES:
         if not re.fullmatch(r"fail|slow(-\d+)?|crash(-[1-9]\d*)?", mode):
             raise LabError(f"a process has no mode named '{mode}': use fail, slow, slow-SECONDS, crash, crash-SECONDS")
-    elif mode not in MODES and not re.fullmatch(r"slow-\d+", mode):
+    elif not re.fullmatch(rf"(trial-|late-)?({'|'.join(MODES)}|slow-\d+)", mode):
         raise LabError(f"no mode named '{mode}': use {', '.join(MODES)}, slow-SECONDS")
 
 

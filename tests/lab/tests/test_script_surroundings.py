@@ -32,7 +32,7 @@ for script in $GENERATOR $PACKAGER $ENABLE; do
 chmod 755 /etc/etcd; echo "${0##*/}" >>/etc/etcd/history'
 done
 """
-WRITTEN = "stat -c %a /etc/etcd; cat /etc/etcd/history 2>/dev/null || :; ls /etc/sysconfig/deephaven/backups || echo none"
+WRITTEN = "stat -c %a /etc/etcd; cat /etc/etcd/history || :; ls /etc/sysconfig/deephaven/backups || echo none"
 
 
 class UsualWrites(InstallationCase):

@@ -13,7 +13,7 @@ from test_vendor_night import SiteCase
 HOSTS = ("dh1", "dh2", "dh3")
 CAPTURE = "/run/host-calls"
 READ_ONLY = ("Describe", "Examine", "AdminUser", "Survey", "DescribeDeephaven", "Settings", "ScriptOutput", "Changes",
-             "Compare", "ReadHistory", "Recall", "TryStart")
+             "Compare", "ReadHistory", "Recall", "TryStart", "TryScripts")
 ETCD_MESSAGES = {"added member": "MemberAdd", "promote member": "MemberPromote", "removed member": "MemberRemove"}
 
 

@@ -184,7 +184,7 @@ class OptionalFields(SurfaceCase):
 
     def see_addition(self) -> None:
         self.edit_cnf("remove", address(2))
-        self.lab.break_script("dh1", "config_generator", "fail")
+        self.lab.break_script("dh1", "config_generator", "late-fail")
         self.run_job("grow", INSTALLER, address(2))
         self.lab.fix("dh1")
         self.run_job("add", address(2))

@@ -2,6 +2,7 @@
 """The faults: what each one does, and at which calls a sweep tries it."""
 
 import errno
+import json
 from collections.abc import Callable
 from signal import SIGINT, SIGKILL, SIGTERM
 from typing import Literal, NamedTuple
@@ -9,6 +10,7 @@ from typing import Literal, NamedTuple
 from model import FOREVER, SECOND, Json, address_of
 from model.deephaven import NEXT_VERSION, Service
 from model.etcd import MEMBERSHIP_CHANGES, Outage
+from model.facts import script_failure
 from model.site import SCENARIOS, WINDOW, Site
 
 from .calls import Call
@@ -243,6 +245,11 @@ def apply_promotion_late(network: Network, call: Call) -> Json:
     return network.deliver(call)
 
 
+def fail_in_trial(script: str, certain: bool) -> Callable[[Network, Call], Json]:
+    """The script fails in the trial, and works in the job."""
+    return lambda network, call: network.deliver(call) | {"answer": json.dumps(script_failure(script, certain))}
+
+
 def defect(name: str, method: str) -> Fault:
     """The host has the defect from a call of this method on. Only the job's checks can find it."""
     def inject(network: Network, call: Call) -> Json:
@@ -311,6 +318,12 @@ FAULTS = {
     "slow-recovery": Fault("short", is_query_of_gate, recover_slowly),
     "learner-dies": Fault("defect", running_learner, kill_learner),
     "cannot-restart": defect("cannot-restart", "TryStart"),
+    "bad-generator": defect("bad-generator", "TryScripts")._replace(
+        applies=lambda site, call: call.method == "TryScripts" and not site.scenario.upgrade),
+    "old-generator-fails": Fault("short", lambda site, call: call.method == "TryScripts" and site.scenario.upgrade,
+                                 fail_in_trial("config_generator.sh", certain=True)),
+    "isolated-packager-fails": Fault("short", lambda site, call: call.method == "TryScripts",
+                                     fail_in_trial("config_packager.sh", certain=False)),
     "firewall": defect("firewall", "Enable"),
     "bad-clients": defect("bad-clients", "Enable"),
     **{name: defect(name, "Enable")

@@ -8,7 +8,7 @@ import pathlib
 import re
 from typing import TYPE_CHECKING
 
-from . import CONFIGURATION_ID, Json, Refusal, address_of, certificates, client_url, etcd, number_of, peer_url
+from . import CONFIGURATION_ID, Json, Refusal, address_of, certificates, client_url, etcd, number_of, peer_url, require
 
 if TYPE_CHECKING:
     from .host import Files, Host
@@ -124,6 +124,21 @@ def try_start(host: Host, request: Json) -> Json:
     return {"started": True}
 
 
+def script_failure(script: str, certain: bool) -> Json:
+    """The answer of TryScripts if this script has failed."""
+    why = f"the script {script} failed"
+    return {"problem": {"text": why, "reasons": [{"text": why}]},
+            "of_packager": "packager" in script, "certain": certain}
+
+
+def try_scripts(host: Host, request: Json) -> Json:
+    """Runs the generator and the packager on copies."""
+    require(host.number in host.etcd.members, f"the scripts were tried on dh{host.number}, which is not a member")
+    if host.etcd.defects.get(host.number) == "bad-generator":
+        return script_failure("config_generator.sh", certain=True)
+    return {}
+
+
 def admin_user(host: Host, request: Json) -> Json:
     if not host.server.version:
         raise Refusal("/usr/illumon/latest/bin/dh_users does not exist")
@@ -135,6 +150,7 @@ METHODS = {
     "Examine": describe,
     "Survey": survey,
     "TryStart": try_start,
+    "TryScripts": try_scripts,
     "DescribeDeephaven": lambda host, request: host.server.describe(host.etcd.now),
     "AdminUser": admin_user,
     # The simulated site has default settings and silent scripts.
