@@ -15,7 +15,7 @@ import shutil
 import tempfile
 import typing
 
-from . import cgroup, paths
+from . import cgroup, paths, script_owner
 from .clients import CLIENTS
 from .cluster import CONFIG, ILLUMON, PACKAGE
 from .errors import LabError
@@ -343,6 +343,8 @@ def install(lab: Lab, host: str) -> None:
     lab.exec(host, ["sh", "-s", "configure"],
              input=(paths.TREE / "contrib/packaging/debian/dhetcd.postinst").read_text())
     sh(lab, host, "systemctl start dhetcd-recover.timer")
+    if lab.switches["script_owner"] != "root":
+        script_owner.apply(lab.host(host), lab.switches["script_owner"])
 
 
 def fire_recover_timer(lab: Lab, *hosts: str) -> None:

@@ -4,6 +4,7 @@
 import dataclasses
 import os
 import pathlib
+import random
 import shutil
 import time
 import traceback
@@ -18,6 +19,8 @@ from .world import World
 
 NIGHTS = 3  # One of so many seeds draws a life with the installer.
 NIGHT_SWITCHES = {"monit": "unit", "installer": "stops"}
+DRAWN_SWITCHES = {"script_owner": ("root", "admin"), "packager": ("plain", "elaborate"),
+                  "installer_clients": ("keeps", "rewrites")}
 
 
 @dataclasses.dataclass
@@ -27,6 +30,7 @@ class Life:
     events: list[Event] = dataclasses.field(default_factory=list)
     seed: int | None = None
     length: int = 0
+    switches: dict[str, str] = dataclasses.field(default_factory=dict)
     fault: str = ""
     seconds: float = 0
     processor_seconds: float = 0
@@ -36,15 +40,24 @@ class Life:
         """Only these lives run the installer, and have monit."""
         return any(event.verb == "grow" for event in self.events) if self.seed is None else self.seed % NIGHTS == 0
 
+    def replay_command(self, events: list[Event]) -> str:
+        options = "".join(f" --switch {name}={value}" for name, value in self.switches.items())
+        return f"tests/lab/lives{options} --replay '{to_text(events)}'"
+
     @property
     def symptom(self) -> str:
         """The fault without its details."""
         return "".join(c for c in self.fault.partition(":")[0] if not c.isdigit())
 
 
-def new_lab(name: str, has_nights: bool = False) -> Lab:
+def draw_switches(seed: int) -> dict[str, str]:
+    """The generator is separate from that of the events, so a new switch does not change the events of a seed."""
+    return {name: random.Random(f"{name} {seed}").choice(values) for name, values in DRAWN_SWITCHES.items()}
+
+
+def new_lab(name: str, has_nights: bool = False, switches: dict[str, str] | None = None) -> Lab:
     return Lab(name=name, hosts=len(HOSTS), members=3, keys=30, replace=True, thrifty=True,
-               switches=NIGHT_SWITCHES if has_nights else {},
+               switches=(NIGHT_SWITCHES if has_nights else {}) | (switches or {}),
                meson_options=["-Dfailpoints=true"])
 
 
@@ -87,7 +100,7 @@ def processor_seconds(lab: Lab) -> float:
 
 
 def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
-    began, used, lab = time.monotonic(), sum(os.times()[:4]), new_lab(life.name, life.has_nights)
+    began, used, lab = time.monotonic(), sum(os.times()[:4]), new_lab(life.name, life.has_nights, life.switches)
     with open(logs / f"{life.name}.log", "w", buffering=1, encoding="utf-8") as file:
         def log(line: str) -> None:
             print(time.strftime("%T"), line, file=file)

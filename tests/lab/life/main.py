@@ -11,11 +11,11 @@ import signal
 import sys
 import typing
 
-from dhlab import paths, preconditions
-from dhlab.errors import CannotRun
+from dhlab import paths, preconditions, switches
+from dhlab.errors import CannotRun, LabError
 
 from .events import Event, parse, to_text
-from .living import Life, live, new_lab
+from .living import Life, draw_switches, live, new_lab
 from .shorten import shorten
 
 
@@ -27,6 +27,8 @@ def arguments() -> argparse.Namespace:
     add("--events", type=int, default=14, help="the number of events in each (14)")
     add("--jobs", type=int, default=1, help="lives side by side (1)")
     add("--replay", metavar="EVENTS", help="these events, as they were printed, instead of a draw")
+    add("--switch", action="append", default=[], metavar="NAME=VALUE",
+        help="a switch of the lab; it overrides what the seed has drawn")
     add("--shorten", action="store_true", help="cut each wrong life down to its shortest form")
     add("--keep", action="store_true", help="leave the lab of a wrong life up")
     add("--name", default=os.environ.get("DHETCD_LAB_PREFIX", "") + "life", help="begins the names of the labs")
@@ -37,7 +39,9 @@ def arguments() -> argparse.Namespace:
         parser.error("--count and --jobs must be at least 1, and --events at least 2")
     try:
         args.replay = None if args.replay is None else parse(args.replay)
-    except ValueError as e:
+        args.switch = dict(one.partition("=")[::2] for one in args.switch)
+        switches.checked(args.switch)
+    except (ValueError, LabError) as e:
         parser.error(str(e))
     return args
 
@@ -69,7 +73,8 @@ def shortest(args: argparse.Namespace, wrong: Life) -> list[Event]:
         for at in range(0, len(candidates), args.jobs):
             batch, ended = candidates[at:at + args.jobs], []
             tried.update(map(to_text, batch))
-            live_all(args, [Life(f"{args.name}-cut{n}", events) for n, events in enumerate(batch)], ended.append, True)
+            lives = [Life(f"{args.name}-cut{n}", events, switches=wrong.switches) for n, events in enumerate(batch)]
+            live_all(args, lives, ended.append, True)
             for life in ended:
                 if life.symptom == wrong.symptom:
                     print(f"  still wrong: {to_text(life.events)}", flush=True)
@@ -86,7 +91,7 @@ def work(args: argparse.Namespace) -> int:
         title = life.name if life.seed is None else f"seed {life.seed}"
         print(f"{title} ({life.seconds:.0f} s, {life.processor_seconds:.0f} s of processor time): "
               f"{'WRONG: ' + life.fault if life.fault else 'right'}")
-        print(f"repeat: tests/lab/lives --replay '{to_text(life.events)}'", flush=True)
+        print(f"repeat: {life.replay_command(life.events)}", flush=True)
         if life.fault:
             wrong.append(life)
 
@@ -94,13 +99,14 @@ def work(args: argparse.Namespace) -> int:
     args.logs.mkdir(parents=True, exist_ok=True)
     if args.replay is None:
         print(f"seed {args.seed}; the logs are in {args.logs}", flush=True)
-        lives = [Life(f"{args.name}{n}", seed=n, length=args.events) for n in range(args.seed, args.seed + args.count)]
+        lives = [Life(f"{args.name}{n}", seed=n, length=args.events, switches=draw_switches(n) | args.switch)
+                 for n in range(args.seed, args.seed + args.count)]
     else:
-        lives = [Life(f"{args.name}-replay{n}", args.replay) for n in range(args.count)]
+        lives = [Life(f"{args.name}-replay{n}", args.replay, switches=args.switch) for n in range(args.count)]
     live_all(args, lives, report)
 
     for life in wrong if args.shorten else []:
-        print(f"shortest: tests/lab/lives --replay '{to_text(shortest(args, life))}'", flush=True)
+        print(f"shortest: {life.replay_command(shortest(args, life))}", flush=True)
     print(f"lives: {len(lives) - len(wrong)} of {len(lives)} are right")
     return 1 if wrong else 0
 
