@@ -9,7 +9,8 @@ import subprocess
 import sys
 import time
 
-from . import compile as compiler, etcd, fingerprint, packages, paths, preconditions, rootfs, switches as sw
+from . import compile as compiler, etcd, fingerprint, packages, paths, preconditions, rootfs, switches as sw, \
+    vendor_site
 from .errors import CannotRun, LabError
 from .host import ENVIRONMENT
 from .lab import Lab
@@ -53,6 +54,8 @@ def do_up(args):
         switches = dict(x.split("=", 1) for x in args.switch)
     except ValueError as e:
         raise LabError("--switch needs NAME=VALUE", hint="lab up --help") from e
+    if args.site:
+        switches = vendor_site.COMMAND_SWITCHES | switches
     began = time.monotonic()
     lab = Lab(args.name, args.hosts, args.members, args.keys, args.suite, switches,
               not args.without_dhetcd, args.meson_option, args.keep, args.replace, args.etcd,

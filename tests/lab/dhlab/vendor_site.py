@@ -15,6 +15,8 @@ if typing.TYPE_CHECKING:
 
 HOSTS = 4
 SWITCHES = {"monit": "unit", "installer": "stops"}
+# The command "lab up --site" also has these, because other imitations of Deephaven behave so.
+COMMAND_SWITCHES = {"script_owner": "admin", "packager": "elaborate", "installer_clients": "rewrites"}
 SERVICE_USER = "dh_service"
 CNF = f"{INSTALLER_DIR}/cluster.cnf"
 INSTALLED_CNF = "/etc/sysconfig/deephaven/cluster.cnf"
