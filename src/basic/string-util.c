@@ -403,3 +403,16 @@ char *strv_join_and(char *const *list) {
         free(all);
         return result;
 }
+
+char *strv_join_first(char *const *list) {
+        _cleanup_strv_ char **shown = NULL;
+        const size_t n = strv_length(list), shown_max = 10;
+
+        if (n <= shown_max)
+                return strv_join_and(list);
+
+        for (size_t i = 0; i < shown_max; i++)
+                strv_append(&shown, list[i]);
+        strv_appendf(&shown, "%zu more", n - shown_max);
+        return strv_join_and(shown);
+}

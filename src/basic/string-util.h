@@ -56,7 +56,8 @@ void strv_appendf(char ***v, const char *fmt, ...) _printf_(2, 3);
 char **strv_copy(char *const *v);
 void strv_sort(char **v);
 char *strv_join(char *const *v, const char *separator);
-char *strv_join_and(char *const *list); /* "a, b and c" */
+char *strv_join_and(char *const *list);   /* "a, b and c" */
+char *strv_join_first(char *const *list); /* the same for the first ten, and then "and 3 more" */
 #define STRV_FOREACH(s, v) for (char *const *s = (v); s && *s; s++)
 
 /* Returns what follows the prefix and the separator, or the whole text if it lacks them. `prefix` may be NULL. */

@@ -382,7 +382,7 @@ static void add_cnf_changes(JobView *view) {
         if (strv_length(view->notes.cnf_changes) == 0)
                 return;
 
-        names = cnf_change_names_join(view->notes.cnf_changes);
+        names = strv_join_first(view->notes.cnf_changes);
         if (view->notes.installer_began_usec > 0)
                 job_view_add_line(view, CNF_FILE, "the installer also got changes that this job did not make: %s",
                                   names);
@@ -396,7 +396,7 @@ static void add_deleted_settings(JobView *view) {
         if (strv_length(view->notes.cnf_deleted) == 0)
                 return;
 
-        names = cnf_change_names_join(view->notes.cnf_deleted);
+        names = strv_join_first(view->notes.cnf_deleted);
         job_view_add_line(view, CNF_FILE, "the job deleted %s from the generated section below DH_NODE_COUNT=", names);
 }
 

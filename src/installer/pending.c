@@ -35,7 +35,7 @@ void pending_changes_foresee_deletion(Work *w, const ClusterCnf *cnf) {
         if (!keys)
                 return;
 
-        list = cnf_change_names_join(keys);
+        list = strv_join_first(keys);
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                    "The job replaces everything from DH_NODE_COUNT= to the end of %s/" CNF_FILE ", which includes %s",
                    installer_dir(w), list, advise_text("To keep a setting, move it above that line"));
@@ -106,7 +106,7 @@ static int read_key_of_record(const char *record, char **ret, Error **reterr) {
 }
 
 static int refuse_changes(const char *dir, char *const *edited, char *const *reverted, Error **reterr) {
-        _cleanup_free_ char *list = cnf_change_names_join(edited ?: reverted), *path = format("%s/" CNF_FILE, dir);
+        _cleanup_free_ char *list = strv_join_first(edited ?: reverted), *path = format("%s/" CNF_FILE, dir);
         Advice *compare = advise("To compare the installer's file with the installed one, run",
                                  "diff " CNF_INSTALLED " %s", SHELL_QUOTED(path));
 

@@ -16,7 +16,6 @@
 #define INSTALLED "(installed)" /* likewise: the settings of the installed file; absent up to release 2.0.0 */
 #define DIGITS "0123456789"
 #define DIGEST_DIGITS 16U
-#define NAMES_SHOWN 10U
 
 void cnf_changes_done(CnfChanges *changes) {
         pool_free(changes->pool);
@@ -331,17 +330,4 @@ char *cnf_change_describe(const CnfChange *change) {
         _cleanup_free_ char *name = cnf_change_name(change);
 
         return format("%s: %s -> %s", name, change->from ?: "(not set)", change->to ?: "(not set)");
-}
-
-char *cnf_change_names_join(char *const *names) {
-        _cleanup_strv_ char **shown = NULL;
-        size_t n = strv_length(names);
-
-        if (n <= NAMES_SHOWN)
-                return strv_join_and(names);
-
-        for (size_t i = 0; i < NAMES_SHOWN; i++)
-                strv_append(&shown, names[i]);
-        strv_appendf(&shown, "%zu more", n - NAMES_SHOWN);
-        return strv_join_and(shown);
 }

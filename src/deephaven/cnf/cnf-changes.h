@@ -67,6 +67,3 @@ char *cnf_change_name(const CnfChange *change);
 
 /* Returns "NAME: FROM -> TO". Caller frees. */
 char *cnf_change_describe(const CnfChange *change);
-
-/* Joins the first few of such names, and counts the others. Caller frees. */
-char *cnf_change_names_join(char *const *names);
