@@ -55,9 +55,12 @@ In JSON, each step has one of these IDs:
 	A new member has no key from *dhetcd setup*, or a former member still has its key, or had the only backup or
 	doctor timer.
 
-*clients*, *check-clients*, *client-incomplete*, *client-unreachable*
-	Other hosts lack the new CA, the final check of the clients failed, or a server does not list or cannot
-	reach every member.
+*copy-package*, *clients*
+	Another host lacks the new CA. The first step copies the configuration package there, and the second unpacks it.
+	The second fails if the host still has its old package.
+
+*check-clients*, *client-incomplete*, *client-unreachable*
+	The final check of the clients failed, or a server does not list or cannot reach every member.
 
 *restart*, *restart-check*
 	Processes need a restart, or may need one. See RUNNING PROCESSES in *dhetcd*(1).

@@ -7,7 +7,7 @@ deephaven = declare_dependency(
     'package-check.c', 'package-config.c', 'package-listing.c', 'package-nodes.c', 'package.c', 'port-test.c',
     'secrets.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
-    'tls/client-dates.c', 'tls/losses.c',
+    'tls/client-dates.c', 'tls/client-trust.c', 'tls/losses.c',
     'tls/member-tls.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-changes.c', 'cnf/cnf-nodes.c', 'cnf/cnf-undo.c',
     'yaml/config-settings.c',

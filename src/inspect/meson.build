@@ -5,6 +5,7 @@ inspect_sources = files(
   'auth-revision.c',
   'call-times.c',
   'certificate-dates.c',
+  'client-ca.c',
   'cnf-match.c',
   'data-access.c',
   'gather-cluster.c',

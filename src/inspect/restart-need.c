@@ -246,33 +246,71 @@ static Knowledge started_after(const View *v, const DeephavenProcess *process, c
         return is_after(process->began_usec, time) ? KNOWS : MAY_KNOW;
 }
 
-/* The start of the process decides, because the second phase rewrites the client files when it drops the old CA. */
-static Knowledge knows_ca(const View *v, const DeephavenFacts *node, const DeephavenProcess *process,
-                          const ClusterChange *change, RestartNeed *need) {
+const CaCheck *node_ca_check(const DeephavenFacts *node, const ClusterChange *change) {
+        if (change->reason == RESTART_COMING_CA)
+                return node->coming_ca;
+        return change->reason == RESTART_NEW_CA ? node->serving_ca : NULL;
+}
+
+static bool job_has_updated_files(const ClusterChange *change, const DeephavenFacts *node) {
+        return streq(change->host, node->host) || strv_contains(change->hosts, node->host);
+}
+
+/* Returns whether the client files of the node have the CA of the change. Their content decides. If that is unknown,
+ * their times can show that a CA is missing, but not that it is there, since an old package may have been unpacked. */
+static Knowledge files_know_ca(const View *v, const DeephavenFacts *node, const ClusterChange *change) {
         LocalTime time = time_on_node(v, node, change->host, change->usec);
-        Knowledge by_start = started_after(v, process, change, time);
-        bool has_current_files = process->dated && !process->outdated;
+        const CaCheck *check = node_ca_check(node, change);
 
-        if (streq(change->host, node->host) || strv_contains(change->hosts, node->host))
-                return has_current_files ? KNOWS : by_start;
-
-        /* On any other host, the operator has to update the files before the restart. */
-        if (is_before(node->clients_changed_usec, time)) {
-                need->stale_by = change->doubtful ? need->stale_by : change;
-                return KNOWS_NOT;
-        }
-        if (has_current_files && is_after(node->clients_changed_usec, time))
+        if (check)
+                return strv_length(check->lacking) > 0 ? KNOWS_NOT : KNOWS;
+        if (job_has_updated_files(change, node))
                 return KNOWS;
-        return by_start == KNOWS ? MAY_KNOW : by_start;
+        if (is_before(node->clients_changed_usec, time))
+                return KNOWS_NOT;
+
+        /* After a replacement, the installer writes the files of the other hosts. */
+        if (change->reason == RESTART_ADDITION && is_after(node->clients_changed_usec, time))
+                return KNOWS;
+        return MAY_KNOW;
+}
+
+const ClusterChange *node_missed_ca(const View *v, const DeephavenFacts *node) {
+        const ClusterChange *missed = NULL;
+
+        FOREACH_ITEM (change, v, changes) {
+                if (!(change->reason & RESTART_ANY_CA) || (change->doubtful && !node_ca_check(node, change)))
+                        continue;
+                if (files_know_ca(v, node, change) == KNOWS_NOT)
+                        missed = change;
+        }
+        return missed;
+}
+
+static Knowledge knows_ca(const View *v, const DeephavenFacts *node, const DeephavenProcess *process,
+                          const ClusterChange *change) {
+        Knowledge by_start = started_after(v, process, change, time_on_node(v, node, change->host, change->usec));
+        Knowledge files = files_know_ca(v, node, change);
+
+        if (files == KNOWS_NOT)
+                return KNOWS_NOT;
+        if (files == KNOWS && process->dated && !process->outdated)
+                return KNOWS;
+
+        /* The process has read earlier files. Only where the job has updated them is it known since when they have had
+         * the CA; its second phase rewrites them again to drop the old one. */
+        if (by_start == KNOWS && !job_has_updated_files(change, node))
+                return MAY_KNOW;
+        return by_start;
 }
 
 static Knowledge knows_change(const View *v, const DeephavenFacts *node, const DeephavenProcess *process,
-                              const ClusterChange *change, RestartNeed *need) {
+                              const ClusterChange *change) {
         bool doubtful = change->doubtful;
         Knowledge knowledge;
 
-        if (change->reason & (RESTART_ADDITION | RESTART_COMING_CA | RESTART_NEW_CA))
-                knowledge = knows_ca(v, node, process, change, need);
+        if (change->reason & (RESTART_ADDITION | RESTART_ANY_CA))
+                knowledge = knows_ca(v, node, process, change);
         else
                 knowledge = started_after(v, process, change, time_on_node(v, node, change->host, change->usec));
 
@@ -307,7 +345,7 @@ RestartNeed process_needs_restart(const View *v, const DeephavenFacts *node, con
         if (!process->other_type)
                 judge_members(v, node, process, &need);
         FOREACH_ITEM (change, v, changes)
-                add_reason(&need, change->reason, knows_change(v, node, process, change, &need));
+                add_reason(&need, change->reason, knows_change(v, node, process, change));
 
         /* Whether the generator creates a new CA is known only once it has run. */
         if (v->job.generates_certificates)

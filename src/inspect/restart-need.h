@@ -9,17 +9,24 @@
 
 /* With these reasons the process cannot rely on etcd now. The others leave time for the restart. */
 #define RESTART_URGENT (RESTART_NO_MEMBER | RESTART_NEW_CA | RESTART_ABANDON | RESTART_RESCUE | RESTART_RESTORE)
+#define RESTART_ANY_CA (RESTART_COMING_CA | RESTART_NEW_CA)
 
 typedef struct RestartNeed {
         unsigned certain;  /* the RestartReason bits that are known to apply */
         unsigned possible; /* the bits that apply or may apply */
 
-        uint64_t unknown_members;      /* bit N is set if the process is known to lack member N of the view */
-        const ClusterChange *stale_by; /* the client files of its host predate this new CA, so a restart cannot help */
+        uint64_t unknown_members; /* bit N is set if the process is known to lack member N of the view */
 } RestartNeed;
 
 /* The decision, as a pure function. If the job of the view removes a member, that member does not count. */
 RestartNeed process_needs_restart(const View *v, const DeephavenFacts *node, const DeephavenProcess *process);
+
+/* Returns the latest renewal whose CA the client files of the node are known to lack, or NULL. A restart helps only once
+ * those files have been updated. */
+const ClusterChange *node_missed_ca(const View *v, const DeephavenFacts *node);
+
+/* Returns the comparison of the node's client files with the certificates of a renewal, or NULL if none was made. */
+const CaCheck *node_ca_check(const DeephavenFacts *node, const ClusterChange *change);
 
 /* Returns true if one of Deephaven's processes is running on the node, or if its monit could not be queried. */
 bool node_may_run_clients(const DeephavenFacts *node);

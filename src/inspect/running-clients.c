@@ -13,7 +13,6 @@ static void add_to_group(RestartGroup *group, const DeephavenProcess *process, c
                 return;
 
         group->unknown_members |= need->unknown_members;
-        group->stale_by = need->stale_by ?: group->stale_by;
         strv_append_once(&group->names, process->name);
 }
 

@@ -10,10 +10,9 @@ typedef struct RestartGroup {
         char **names;
         char *list; /* the names as one text */
         char *command;
-        bool doubtful; /* Some of them only may need the restart. */
-        bool certain;  /* Before a renewal: at least one of them is known to lack the CA. */
-        uint64_t unknown_members;
-        const ClusterChange *stale_by; /* as in RestartNeed, like the previous one */
+        bool doubtful;            /* Some of them only may need the restart. */
+        bool certain;             /* Before a renewal: at least one of them is known to lack the CA. */
+        uint64_t unknown_members; /* as in RestartNeed */
 } RestartGroup;
 
 void restart_group_done(RestartGroup *group);

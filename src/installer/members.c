@@ -251,7 +251,8 @@ int members_await(Work *w, MembersBefore *ret, Error **reterr) {
 static const char *why_installer_stops(Host *h) {
         _cleanup_(deephaven_facts_done) DeephavenFacts monit = {};
 
-        if (host_describe_deephaven(h->client, &monit, NULL) < 0 || (monit.error && !monit.monit_down))
+        if (host_describe_deephaven(h->client, /* request= */ NULL, &monit, NULL) < 0 ||
+            (monit.error && !monit.monit_down))
                 return "monit cannot be queried and may supervise etcd";
 
         FOREACH_ITEM (service, &monit, processes)

@@ -27,6 +27,10 @@ DEFINE_RECORD(DeephavenProcess, deephaven_process,
         FIELD(dated, .empty = EMPTY_OMIT),
         FIELD(outdated, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(CaCheck, ca_check,
+        FIELD(lacking),
+        FIELD(unpackaged));
+
 DEFINE_RECORD(DeephavenFacts, deephaven_facts,
         FIELD(version),
         FIELD(admin),
@@ -39,6 +43,8 @@ DEFINE_RECORD(DeephavenFacts, deephaven_facts,
         FIELD(now_usec, .empty = EMPTY_OMIT),
         FIELD(clients_changed_usec, .empty = EMPTY_OMIT),
         FIELD(shutdown_usec, .empty = EMPTY_OMIT),
+        FIELD_RECORD(serving_ca, ca_check),
+        FIELD_RECORD(coming_ca, ca_check),
         FIELD(host),
         FIELD(clock_offset, .empty = EMPTY_OMIT),
         FIELD(silent, .empty = EMPTY_OMIT),

@@ -29,6 +29,13 @@ typedef struct DeephavenProcess {
 } DeephavenProcess;
 DECLARE_RECORD_PART(DeephavenProcess, deephaven_process);
 
+/* The client directories of a host whose cacert does not verify a set of the members' certificates. */
+typedef struct CaCheck {
+        char *const *lacking;    /* Unpacking the configuration package updates these. */
+        char *const *unpackaged; /* These work now, but the package may not update them. They may be unused. */
+} CaCheck;
+DECLARE_RECORD_PART(CaCheck, ca_check);
+
 typedef struct DeephavenFacts {
         Pool *pool;
         const char *version; /* the path to which /usr/illumon/latest leads; NULL: it does not exist */
@@ -43,6 +50,8 @@ typedef struct DeephavenFacts {
         /* By the host's CLOCK_REALTIME; 0 if unknown. */
         uint64_t now_usec, clients_changed_usec;
         uint64_t shutdown_usec; /* when the host is scheduled to shut down or reboot; 0 if no such time is known */
+        /* For the certificates that the request has named; NULL if it has named none, or no cacert could be read. */
+        const CaCheck *serving_ca, *coming_ca;
 
         /* The caller adds these. */
         const char *host;

@@ -67,6 +67,11 @@ DEFINE_RECORD(DeliverRequest, deliver_request,
 DEFINE_RECORD(DescribeRequest, describe_request,
         FIELD(after_undo, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(DescribeDeephavenRequest, describe_deephaven_request,
+        FIELD(serving, .empty = EMPTY_OMIT),
+        FIELD(coming, .empty = EMPTY_OMIT),
+        FIELD(packaged, .empty = EMPTY_OMIT));
+
 DEFINE_RECORD(ScriptOutputRequest, script_output_request,
         FIELD(script));
 

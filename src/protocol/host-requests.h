@@ -113,6 +113,14 @@ typedef struct DescribeRequest {
         bool after_undo; /* the trusted certificates as the undo of the job would leave them */
 } DescribeRequest;
 
+/* The client files are compared with the certificates of the members' client ports, of which each is a chain in PEM. */
+typedef struct DescribeDeephavenRequest {
+        Pool *pool;
+        char *const *serving;  /* those that the members use */
+        char *const *coming;   /* those to which a renewal is about to switch */
+        char *const *packaged; /* the client directories in the configuration package; empty if they are unknown */
+} DescribeDeephavenRequest;
+
 typedef struct ScriptOutputRequest {
         Pool *pool;
         const char *script; /* generate, unpackage-server, unpackage-client or enable */
@@ -334,6 +342,7 @@ typedef struct FetchCopyRequest {
         X(NoteHistory, note_history)                                                                                   \
         X(Deliver, deliver)                                                                                            \
         X(Describe, describe)                                                                                          \
+        X(DescribeDeephaven, describe_deephaven)                                                                       \
         X(ScriptOutput, script_output)                                                                                 \
         X(Survey, survey)                                                                                              \
         X(StartProcesses, start_processes)                                                                             \

@@ -90,11 +90,13 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, Error **ret
         return 0;
 }
 
-int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, Error **reterr) {
+int host_describe_deephaven(HostClient *h, const DescribeDeephavenRequest *request, DeephavenFacts *ret,
+                            Error **reterr) {
+        json_t *arguments = request ? describe_deephaven_request_write(request) : json_object();
         bool valid;
         int r;
 
-        r = ask(h, HOST_METHOD(DescribeDeephaven), json_object(), 2 * MONIT_ASK_TIMEOUT + CALL_TIMEOUT,
+        r = ask(h, HOST_METHOD(DescribeDeephaven), arguments, 2 * MONIT_ASK_TIMEOUT + CALL_TIMEOUT,
                 deephaven_facts_type(), ret, reterr);
         if (r < 0)
                 return r;

@@ -81,7 +81,9 @@ typedef struct HostAdmin {
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, Error **reterr) _must_check_;
 
 /* DescribeDeephaven() → its version and processes. StartProcesses(job, …) does not wait for them. */
-int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, Error **reterr) _must_check_;
+/* Without a request, the client files are not compared with any certificates. */
+int host_describe_deephaven(HostClient *h, const DescribeDeephavenRequest *request, DeephavenFacts *ret,
+                            Error **reterr) _must_check_;
 int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request,
                          Error **reterr) _must_check_;
 

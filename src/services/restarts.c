@@ -4,6 +4,7 @@
 
 #include "basic/names.h"
 #include "engine/notes.h"
+#include "inspect/client-ca.h"
 #include "inspect/gather.h"
 #include "inspect/installation.h"
 #include "inspect/running-clients.h"
@@ -45,19 +46,26 @@ void restart_report_done(RestartReport *report) {
 
 /* ---- the processes that certainly need a restart ---- */
 
-static void add_host_task(const View *v, const DeephavenFacts *node, RestartReason reason, bool with_files,
-                          Tasks *tasks) {
+static void add_client_file_tasks(const View *v, const DeephavenFacts *node, Tasks *tasks) {
+        const ClusterChange *missed = node_missed_ca(v, node);
+        _cleanup_(client_update_done) ClientUpdate update = {};
+        _cleanup_free_ char *files = NULL, *why = NULL;
+
+        if (!missed)
+                return;
+
+        files = client_ca_describe_lacking(node, missed);
+        why = format("On %s, %s lack the new CA", node->host, files);
+        update = client_update_find(v, node);
+        client_update_add_tasks(&update, node->host, why, tasks);
+}
+
+static void add_host_task(const View *v, const DeephavenFacts *node, RestartReason reason, Tasks *tasks) {
         _cleanup_(restart_group_done) RestartGroup group = {};
 
         if (restart_group_find(v, node, reason, &group) == 0)
                 return;
 
-        if (group.stale_by && with_files)
-                tasks_add_on(tasks, node->host, "clients",
-                             format("The client files on %s lack the new CA. Copy " DH_PACKAGE
-                                    " from a member to the same path on that host, and unpack it",
-                                    node->host),
-                             xstrdup(UNPACK_CLIENT_FILES));
         tasks_add_on(tasks, node->host, "restart",
                      format("Restart the Deephaven processes on %s: %s started before %s", node->host, group.list,
                             restart_reason_text(reason)),
@@ -65,14 +73,14 @@ static void add_host_task(const View *v, const DeephavenFacts *node, RestartReas
 }
 
 /* The other processes need the configuration server, so its host comes first. */
-static void add_host_tasks(const View *v, RestartReason reason, bool with_files, Tasks *tasks) {
+static void add_host_tasks(const View *v, RestartReason reason, Tasks *tasks) {
         for (int first = 1; first >= 0; first--)
                 for (size_t i = 0; view_node(v, i); i++) {
                         const DeephavenFacts *node = view_node(v, i);
                         bool has_server = deephaven_find_process(node, "configuration_server");
 
                         if (has_server == first)
-                                add_host_task(v, node, reason, with_files, tasks);
+                                add_host_task(v, node, reason, tasks);
                 }
 }
 
@@ -230,15 +238,18 @@ static void add_unchecked_task(const View *v, char *const *gone, Responsibility 
 void restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret) {
         const Responsibility own = find_responsibility(v, changed_members);
         /* A renewal that creates a CA has its own task for the client files of other hosts. */
-        bool with_files = own.only_continued || !(own.reasons & (RESTART_COMING_CA | RESTART_NEW_CA));
+        bool with_files = own.only_continued || !(own.reasons & RESTART_ANY_CA);
         _cleanup_free_ char *behind = NULL;
         Sorted sorted;
 
         *ret = (RestartReport){};
 
+        for (size_t i = 0; with_files && view_node(v, i); i++)
+                add_client_file_tasks(v, view_node(v, i), &ret->tasks);
+
         /* These include the restarts that are still due after earlier jobs. */
         for (RestartReason reason = RESTART_RESTORE; reason > RESTART_ADDITION; reason >>= 1)
-                add_host_tasks(v, reason, with_files, &ret->tasks);
+                add_host_tasks(v, reason, &ret->tasks);
         if (own.reasons == 0) {
                 if (a_restart_is_overdue(v))
                         add_unchecked_task(v, gone, own, &ret->tasks);
@@ -274,7 +285,12 @@ static ViewHost *add_host(const Work *w, View *v, const char *address) {
         h = v->hosts + v->n_hosts++;
         (void) snprintf(h->address, sizeof(h->address), "%s", address);
         h->deephaven = (DeephavenFacts){ .host = h->address, .silent = true };
-        h->facts.addresses = known ? known->facts.addresses : NULL;
+        if (!known)
+                return h;
+
+        h->this_host = known->this_host;
+        h->facts.addresses = known->facts.addresses;
+        h->facts.tls = known->facts.tls;
         return h;
 }
 

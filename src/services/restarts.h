@@ -8,8 +8,6 @@
 #include "guidance/tasks.h"
 #include "inspect/view.h"
 
-#define UNPACK_CLIENT_FILES "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
-
 typedef struct RestartReport {
         Tasks tasks;
         ProcessNote *urgent; /* the processes that this job has left unable to rely on etcd; in the pool of the tasks */

@@ -1602,6 +1602,8 @@ static void test_running_clients(void **state) {
 #define OLD_FILES                                                                                                      \
         { "further_node", "{'host':'10.0.0.9','answered':true,'clients_changed_usec':1,"                               \
                           "'processes':[{'name':'db_dis','status':'OK','running':true}]}" }
+#define RENEWED { "change", "8" }
+#define IDLE_NODE(ca, lacking) { "further_node", "{'host':'10.0.0.9','" ca "_ca':{'lacking':[" lacking "]}}" }
 /* clang-format on */
 
 static void test_restart_needed(void **state) {
@@ -1617,7 +1619,16 @@ static void test_restart_needed(void **state) {
                   "note",
                   DH_MONIT " restart all # before you continue the renewal",
                   { RUNS(99, ""), PAUSED } },
-                { "restart-needed", "note", "dhetcd show 0badcafe # shows how to update them", { OLD_FILES, PAUSED } },
+                { "restart-needed",
+                  "note",
+                  DH_MONIT " restart all # before you continue the renewal",
+                  { OLD_FILES, PAUSED } },
+                { "client-ca-missing", NULL, NULL, { IDLE_NODE("coming", ""), PAUSED } },
+                { "client-ca-missing", NULL, NULL, { IDLE_NODE("serving", ""), RENEWED } },
+                { "job-unfinished",
+                  "note",
+                  "dhetcd plan renew --continue # lists the processes that need a restart first",
+                  { IDLE_NODE("coming", "'acl-ro'"), PAUSED } },
                 { "job-unfinished",
                   "note",
                   "dhetcd plan renew --continue # lists the processes that need a restart first",
@@ -1946,6 +1957,34 @@ static void test_trust(void **state) {
 }
 
 /* Every row of the table has had a finding in the tests above. */
+static void test_missing_ca_has_both_commands(void **state) {
+        static const struct {
+                const char *severity;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "note", { IDLE_NODE("coming", "'acl-ro'"), PAUSED } },
+                { "error", { IDLE_NODE("serving", "'acl-ro'"), RENEWED } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+                const json_t *finding, *next;
+
+                apply(facts, rows[i].set);
+                fixture_set(facts, "hosts.1.facts.package_digest", "'0123abcd'");
+                findings = examine(facts);
+                finding = find(findings, "client-ca-missing");
+                next = json_object_get(finding, "next");
+
+                assert_string_equal(json_get_string(finding, "severity"), rows[i].severity);
+                assert_string_equal(json_get_string(finding, "evidence"), "the client files of acl-ro lack the new CA");
+                assert_string_equal(json_get_string(json_array_get(next, 0), "command"),
+                                    "scp -p " DH_PACKAGE " root@10.0.0.9:" DH_PACKAGE);
+                assert_string_equal(json_get_string(json_array_get(next, 1), "host"), "10.0.0.9");
+                assert_non_null(strstr(json_get_string(json_array_get(next, 1), "command"), "| sha256sum --check && "));
+        }
+}
+
 static void test_every_row(void **state) {
         for (size_t i = 0; i < n_checks; i++)
                 if (!row_has_failed[i])
@@ -2198,6 +2237,7 @@ int main(void) {
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_cause_of_silent_cluster),
                 cmocka_unit_test(test_unidentified_endpoint_only_warns),
+                cmocka_unit_test(test_missing_ca_has_both_commands),
                 cmocka_unit_test(test_every_row),
                 cmocka_unit_test(test_working_member_is_left_alone),
                 cmocka_unit_test(test_ended_job),

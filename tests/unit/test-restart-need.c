@@ -45,7 +45,8 @@ typedef struct Scenario {
         bool old_release;      /* That host does not report its time. */
         bool source_silent;    /* The host of the jobs does not answer. */
         bool stopped, program, reinstalled, generates;
-        const char *job; /* that is ending */
+        const char *job;                                       /* that is ending */
+        enum { CA_UNCHECKED, CA_PRESENT, CA_MISSING } content; /* of the host's client files */
 } Scenario;
 
 static void read_history(const Scenario *s, View *v) {
@@ -93,6 +94,13 @@ static DeephavenFacts *make_view(const Scenario *s, View *v) {
                 nodes->now_usec = local_time(s, PRESENT);
                 nodes->clock_offset = s->skew * (int64_t) USEC_PER_SEC;
                 nodes->clients_changed_usec = local_time(s, s->files);
+        }
+
+        if (s->content != CA_UNCHECKED) {
+                static char *const directories[] = { "schema-ro", NULL };
+                static const CaCheck present = {}, missing = { .lacking = directories };
+
+                nodes->serving_ca = nodes->coming_ca = s->content == CA_PRESENT ? &present : &missing;
         }
 
         v->further_nodes = nodes;
@@ -206,7 +214,18 @@ static void test_renewal(void **state) {
                 { "outside, old files", RESTART_COMING_CA, 0, { { FIRST_PHASE }, OUTSIDE, 900, 1 } },
                 { "outside, restarted with old files", RESTART_COMING_CA, 0, { { FIRST_PHASE }, OUTSIDE, 1100, 1 } },
                 { "outside, new files", RESTART_COMING_CA, 0, { { FIRST_PHASE }, OUTSIDE, 900, 1100 } },
-                { "outside, new files, restart", 0, 0, { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1101, 1100 } },
+                { "outside, new files, restart", 0, 0,
+                  { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1101, 1100, .content = CA_PRESENT } },
+                { "outside, rewritten files of unknown content", 0, RESTART_NEW_CA,
+                  { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1101, 1100 } },
+                { "outside, old package unpacked", RESTART_COMING_CA, 0,
+                  { { FIRST_PHASE }, OUTSIDE, 1101, 1100, .content = CA_MISSING } },
+                { "outside, old package unpacked, second phase", RESTART_NEW_CA, 0,
+                  { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1101, 1100, .content = CA_MISSING } },
+                { "outside, old files that had the CA already", 0, 0,
+                  { { FIRST_PHASE }, OUTSIDE, 900, 1, .content = CA_PRESENT } },
+                { "a member whose files were put back", RESTART_COMING_CA, 0,
+                  { { FIRST_PHASE }, B, 1101, 1100, .content = CA_MISSING } },
                 { "outside, restart, new files", 0, RESTART_COMING_CA, { { FIRST_PHASE }, OUTSIDE, 1100, 1200 } },
                 { "outside, 1.7.0", 0, RESTART_COMING_CA,
                   { { FIRST_PHASE }, OUTSIDE, 1200, 1100, .old_release = true } },
@@ -275,6 +294,12 @@ static char *describe_report(const View *v, bool changed_members) {
 #define RESTART_ON(host, why)                                                                                          \
         "restart: Restart the Deephaven processes on " host ": db_dis started before " why RESTART_ALL
 
+#define UPDATE(files)                                                                                                  \
+        "copy-package: On " OUTSIDE ", " files " lack the new CA. Copy the configuration package there, with scp or "  \
+        "in any other way [scp -p " DH_PACKAGE " root@" OUTSIDE ":" DH_PACKAGE "]\n"                                   \
+        "clients: Unpack the new client files on " OUTSIDE " [cd " DH_SYSCONFIG_DIR " && echo 'SHA256 "                \
+        "dh_etcd_config.tgz' | sha256sum --check && " DH_CONFIG_PACKAGER " etcd unpackage-client]"
+
 static void test_summary(void **state) {
         /* clang-format off */
         static const struct {
@@ -294,9 +319,10 @@ static void test_summary(void **state) {
                   "restart-check: If these processes use etcd, they may have to be restarted to load the new CA: "
                   "db_dis on " A " []" },
                 { { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1100, 1, .job = "00000002" }, false,
-                  ALARM "clients: The client files on " OUTSIDE " lack the new CA. Copy " DH_PACKAGE
-                  " from a member to the same path on that host, and unpack it [" UNPACK_CLIENT_FILES "]\n"
+                  ALARM UPDATE("the client files") "\n"
                   RESTART_ON(OUTSIDE, "the host had the new CA, and cannot reconnect to etcd") },
+                { { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 0, 1100, .stopped = true, .job = "00000002",
+                    .content = CA_MISSING }, false, UPDATE("the client files of schema-ro") },
                 { { { ADDITION }, A, 900, 990, .job = "00000001" }, true,
                   "restart: Some processes started before a member was added. Restart them at your next maintenance, "
                   "so that they see the new list of members: db_dis on " A " []" },

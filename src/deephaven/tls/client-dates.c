@@ -13,8 +13,7 @@
 #define ENTRIES_MAX 4096U
 #define FILES_MAX 128U
 
-/* Returns the path of NAME or of NAME.pem, whichever has certificates; else NULL. */
-static char *read_certificates(const char *dir, const char *folder, const char *name, Certificates *ret) {
+char *client_certificates_read(const char *dir, const char *folder, const char *name, Certificates *ret) {
         static const char *const suffixes[] = { "", ".pem" };
 
         for (size_t i = 0; i < ELEMENTSOF(suffixes); i++) {
@@ -61,7 +60,7 @@ static int add_folder(const char *dir, const char *folder, const PortTls *port, 
 
         /* A member that verifies no client never looks at their certificates. */
         if (port->verifies || !facts->tls)
-                cert = read_certificates(dir, folder, "cert", &chain);
+                cert = client_certificates_read(dir, folder, "cert", &chain);
         if (cert) {
                 anchor = find_longest_anchor(&port->trust, &chain);
                 if (anchor && certificates_add(&chain, anchor) < 0)
@@ -70,7 +69,7 @@ static int add_folder(const char *dir, const char *folder, const PortTls *port, 
         }
 
         /* The member's own files are reported anyway. */
-        cacert = read_certificates(dir, folder, "cacert", &trust);
+        cacert = client_certificates_read(dir, folder, "cacert", &trust);
         anchor = cacert ? find_longest_anchor(&trust, &port->chain) : NULL;
         if (anchor && !certificates_contain(&port->anchor, anchor) && !certificates_contain(&port->chain, anchor))
                 add_dates(facts, cacert, &(Certificates){ &anchor, 1 });

@@ -12,6 +12,7 @@
 #include "basic/names.h"
 #include "deephaven/installer.h"
 #include "deephaven/monit-output.h"
+#include "deephaven/tls/client-trust.h"
 #include "disk/installer-run.h"
 #include "host/monit.h"
 #include "systemd/scheduled-shutdown.h"
@@ -152,6 +153,7 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
                 facts.monit_down = facts.monit_down && r >= 0;
         }
 
+        client_trust_check(DH_CLIENT_DIR, &c->request.describe_deephaven, &facts);
         facts.runs_installer = installer_is_running();
         facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();

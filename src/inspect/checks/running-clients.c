@@ -1,24 +1,43 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether Deephaven's running processes need a restart. */
+/* Whether Deephaven's running processes need a restart, and their hosts a new CA before that. */
 
 #include "basic/advice.h"
+#include "inspect/client-ca.h"
 #include "inspect/running-clients.h"
 #include "subjects.h"
 
-/* A restart helps only once the host has the new CA, and the summary of the renewal explains how to copy it. */
+static void report_missing_ca(Examiner *e, RestartReason reason) {
+        const DeephavenFacts *node;
+
+        for (size_t i = 0; (node = view_node(e->view, i)); i++) {
+                const ClusterChange *missed = node_missed_ca(e->view, node);
+                _cleanup_(client_update_done) ClientUpdate update = {};
+                _cleanup_free_ char *files = NULL;
+                Finding *f;
+
+                if (!missed || missed->reason != reason)
+                        continue;
+
+                files = client_ca_describe_lacking(node, missed);
+                update = client_update_find(e->view, node);
+                f = finding_add(e, node->host, NULL, "%s lack the new CA", files);
+                finding_command(f, update.source, "%s", update.copy,
+                                advise_on(node->host, "Then run", "%s", update.unpack));
+        }
+}
+
+void check_ca_missing(Examiner *e) {
+        report_missing_ca(e, RESTART_NEW_CA);
+}
+
+void check_ca_missing_before_renewal(Examiner *e) {
+        report_missing_ca(e, RESTART_COMING_CA);
+}
+
 static void report_group(Examiner *e, const DeephavenFacts *node, RestartReason reason, const RestartGroup *group) {
-        const ClusterChange *stale_by = group->stale_by;
         const char *subject = restart_reason_id(reason);
         Finding *f;
-
-        if (stale_by) {
-                f = finding_add(e, node->host, subject,
-                                "the client files lack the new CA. Update them, and then restart %s", group->list);
-                finding_command(f, stale_by->host, "dhetcd show %s", stale_by->job,
-                                advise_text("shows how to update them"));
-                return;
-        }
 
         f = finding_add(e, node->host, subject, "%s %s before %s", group->list,
                         group->doubtful ? "may have started" : "started", restart_reason_text(reason));
@@ -50,7 +69,7 @@ bool renewal_awaits_restarts(const View *v) {
         for (size_t i = 0; view_node(v, i); i++) {
                 _cleanup_(restart_group_done) RestartGroup group = {};
 
-                if (restart_group_before_renewal(v, view_node(v, i), &group))
+                if (node_missed_ca(v, view_node(v, i)) || restart_group_before_renewal(v, view_node(v, i), &group))
                         return true;
         }
         return false;

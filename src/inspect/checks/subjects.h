@@ -117,7 +117,7 @@ HostCheck check_installer_temporary;
 
 /* running-clients.c */
 ClusterCheck check_clients_behind, check_clients_cut_off, check_clients_at_risk;
-ClusterCheck check_restart_needed, check_restart_before_renewal;
+ClusterCheck check_ca_missing, check_ca_missing_before_renewal, check_restart_needed, check_restart_before_renewal;
 bool renewal_awaits_restarts(const View *v);
 
 /* history.c */

@@ -4,6 +4,7 @@
 
 #include "site/cnf-status.h"
 #include "engine/notes.h"
+#include "inspect/client-ca.h"
 #include "services/restarts.h"
 #include "renew.h"
 
@@ -21,11 +22,10 @@ char *outside_hosts(const Work *w) {
 }
 
 static void add_client_task(const char *host, const char *need, Tasks *left) {
-        tasks_add_on(left, host, "clients",
-                     format("The clients on %s %s. Copy this host's " DH_PACKAGE
-                            " to the same path there, and unpack it%s",
-                            host ?: UNKNOWN_HOSTS, need, host ? "" : " on each of those hosts"),
-                     xstrdup(UNPACK_CLIENT_FILES));
+        _cleanup_(client_update_done) ClientUpdate update = client_update_from_here(host);
+        _cleanup_free_ char *why = format("The clients on %s %s", host ?: UNKNOWN_HOSTS, need);
+
+        client_update_add_tasks(&update, host, why, left);
 }
 
 static void add_client_tasks(const Work *w, const char *need, Tasks *left) {

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "engine/gather.h"
+#include "inspect/client-ca.h"
 #include "inspect/gather.h"
 #include "inspect/running-clients.h"
 #include "renew.h"
@@ -26,14 +27,45 @@ int renewal_find_running(Work *w, char **ret_why) {
         return 0;
 }
 
-static Advice *advise_restart(const DeephavenFacts *node, const RestartGroup *group) {
-        Advice *files = NULL;
+/* Returns the commands that update the client files of the node, or NULL if they do not lack a CA. */
+static Advice *advise_update(const View *v, const DeephavenFacts *node) {
+        _cleanup_(client_update_done) ClientUpdate update = {};
 
-        if (group->stale_by)
-                files = advise_on(group->stale_by->host,
-                                  PURPOSE("To see how to update the client files on %s, run", node->host),
-                                  "dhetcd show %s", group->stale_by->job);
-        return advice_join(files, advise_on(node->host, "To restart the processes, run", "%s", group->command));
+        if (!node_missed_ca(v, node))
+                return NULL;
+
+        update = client_update_find(v, node);
+        return advice_join(
+                advise_on(update.source, PURPOSE("To copy the new package to %s, run", node->host), "%s", update.copy),
+                advise_on(node->host, "To unpack it, run", "%s", update.unpack));
+}
+
+static Advice *advise_restart(const View *v, const DeephavenFacts *node, const RestartGroup *group) {
+        Advice *update = advise_update(v, node);
+
+        if (!group->command)
+                return update;
+        return advice_join(update, advise_on(node->host, "To restart the processes, run", "%s", group->command));
+}
+
+/* Returns why the second phase would certainly cut off the node, or NULL. The job updates the client files of its own
+ * hosts again, so there only running processes count. Caller frees. */
+static Error *explain_cut_off(const Work *w, const View *v, const DeephavenFacts *node) {
+        _cleanup_(restart_group_done) RestartGroup group = {};
+        bool needs_restart = restart_group_before_renewal(v, node, &group) && group.certain;
+        const ClusterChange *missed = node_missed_ca(v, node);
+        _cleanup_free_ char *files = NULL;
+
+        if (missed && missed->reason == RESTART_COMING_CA && !work_find_host(w, node->host)) {
+                files = client_ca_describe_lacking(node, missed);
+                return error_new("on %s, %s lack the new CA, so these clients would be cut off from etcd", node->host,
+                                 files, advise_restart(v, node, &group));
+        }
+        if (!needs_restart)
+                return NULL;
+
+        return error_new("processes on %s do not have the new CA, and would be cut off from etcd", node->host,
+                         advise_restart(v, node, &group));
 }
 
 static int refuse_cut_off(const Work *w, const View *v, Error **reterr) {
@@ -41,22 +73,29 @@ static int refuse_cut_off(const Work *w, const View *v, Error **reterr) {
         int r = 0;
 
         for (size_t i = 0; view_node(v, i); i++) {
-                _cleanup_(restart_group_done) RestartGroup group = {};
-                const DeephavenFacts *node = view_node(v, i);
-                _cleanup_free_ Error *why = NULL;
+                _cleanup_free_ Error *why = explain_cut_off(w, v, view_node(v, i));
 
-                if (!restart_group_before_renewal(v, node, &group) || !group.certain)
-                        continue;
-
-                why = error_new("processes on %s do not have the new CA, and would be cut off from etcd", node->host,
-                                advise_restart(node, &group));
-                r = fail_also(&causes, r, -EUCLEAN, why);
+                if (why)
+                        r = fail_also(&causes, r, -EUCLEAN, why);
         }
         if (r == 0)
                 return 0;
 
         return fail(reterr, r, "%s", causes,
                     advise_option(w->request, NULL, "force", "To cut them off, and restart them afterwards"));
+}
+
+/* A directory that the package does not update may be unused, so it is no reason to refuse the job. */
+static void warn_of_unpackaged_clients(Work *w, const DeephavenFacts *node) {
+        _cleanup_free_ char *names = NULL;
+
+        if (!node->coming_ca || strv_length(node->coming_ca->unpackaged) == 0 || work_find_host(w, node->host))
+                return;
+
+        names = strv_join_first(node->coming_ca->unpackaged);
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                   "On %s, the client files of %s lack the new CA, and will stop working", node->host, names,
+                   advise_text("If they are in use, replace their cacert with that of an updated client directory"));
 }
 
 /* Appends "NAME, NAME on HOST". */
@@ -68,7 +107,7 @@ static void list_node(Work *w, const View *v, const DeephavenFacts *node, char *
 
         if (!v->job.generates_certificates)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "Restart %s on %s before you continue", group.list,
-                           node->host, advise_restart(node, &group));
+                           node->host, advise_restart(v, node, &group));
         *all_certain = *all_certain && !group.doubtful;
 
         strv_appendf(lists, "%s on %s", group.list, node->host);
@@ -116,6 +155,9 @@ int renewal_check_processes(Work *w, View *v, Error **reterr) {
         r = view_gather_deephaven(w, v);
         if (r < 0)
                 return r;
+
+        for (size_t i = 0; options.resumes && view_node(v, i); i++)
+                warn_of_unpackaged_clients(w, view_node(v, i));
 
         r = may_refuse ? refuse_cut_off(w, v, reterr) : 0;
         if (r < 0)

@@ -11,7 +11,6 @@ import time
 import typing
 
 from . import terminal
-from .cluster import PACKAGE
 from .errors import LabError
 from .host import Host
 
@@ -123,8 +122,6 @@ class Operator:
                         self.paste(self.lab.host(hint.get("host") or host), hint["command"])
                 repair()
             elif step["command"]:
-                if step["id"] == "clients":
-                    at.exec(["tee", PACKAGE], input=self.lab.host(host).path(PACKAGE).read_bytes(), text=False)
                 if step["id"] == "renew":
                     self.await_restarts(host, steps)
                 self.paste(at, step["command"])

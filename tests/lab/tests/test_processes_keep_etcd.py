@@ -119,7 +119,8 @@ class Renewals(ProcessesCase):
 
         job = self.change("renew", "--yes")
         self.assertEqual(self.lost, set())
-        self.assertEqual(list(dict.fromkeys(task["id"] for task in job["next_steps"])), ["clients", "restart", "renew"])
+        self.assertEqual(list(dict.fromkeys(task["id"] for task in job["next_steps"])),
+                         ["copy-package", "clients", "restart", "renew"])
         self.assertEqual(self.named_by_doctor("note"), reachable)
         self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
         prompt = self.prompt("dhetcd renew --continue --force")
@@ -135,6 +136,43 @@ class Renewals(ProcessesCase):
         self.restart_as_advised(job)
         self.assertEqual(self.named_by_doctor("warning"), set())
         self.assertEqual(self.cut_off(), self.clients_on("dh4"))
+
+    def hosts_without_ca(self, severity: str) -> list[str]:
+        return [f["host"] for f in self.findings() if (f["id"], f["severity"]) == ("client-ca-missing", severity)]
+
+    def test_old_package_is_unpacked_again(self):
+        """That gives the client files new times. dh3 runs no process, and has a directory that nothing uses."""
+        etcd = PACKAGE.rpartition("/")[0]
+        self.typed(f"install -m 0600 {PACKAGE} /root/old.tgz")
+        self.lab.dh_monit("dh3", "down", "--block")
+        self.typed(f"cp -a $(ls -d {etcd}/client/* | head -n1) {etcd}/client/unused", "dh3")
+        job = self.ends("renew", "--yes")
+
+        def unpack_old_package(host):
+            self.lab.exec(host, ["tee", PACKAGE], input=self.lab.host("dh1").path("/root/old.tgz").read_bytes(),
+                          text=False)
+            self.typed(f"cd {etcd} && /usr/illumon/latest/install/config_packager.sh etcd unpackage-client", host)
+
+        for host in "dh2", "dh3":
+            unpack_old_package(host)
+        self.restart_as_advised(job)
+        self.assertEqual(self.hosts_without_ca("note"), [address(2), address(3)])
+        refusal = self.said("renew", "--yes", "--continue", expect=REFUSED)
+        for number in 2, 3:
+            self.assertRegex(refusal, f"[Oo]n {address(number)}, the client files of .* lack the new CA")
+
+        self.update_client_files(job, "dh2", "dh3", "dh4")
+        self.restart_as_advised(job)
+        self.assertIn("the client files of unused lack the new CA", self.said("renew", "--yes", "--continue"))
+        self.assertEqual(self.cut_off(), self.clients_on("dh4"))
+        self.assertNotIn("client-ca-missing", self.finding_ids())
+
+        unpack_old_package("dh3")
+        [finding] = [f for f in self.findings() if f["id"] == "client-ca-missing"]
+        self.assertEqual((finding["host"], finding["severity"]), (address(3), "error"))
+        for step in finding["next"]:
+            self.typed(step["command"], self.lab.host(step["host"] or "dh1").name)
+        self.assertNotIn("client-ca-missing", self.finding_ids())
 
     def test_correct_renewals_raise_no_alarm(self):
         job = self.ends("renew", "--yes", "--first-phase")

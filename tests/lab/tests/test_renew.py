@@ -141,13 +141,15 @@ class RenewThree(Renewing, LabCase):
         before = self.own_certificates()
         with self.lab.writer() as writer:
             job = self.renew()[1]
-            self.assertEqual([t["command"] for t in job["next_steps"]],
-                             [f"cd {SYSCONFIG} && {PACKAGER} etcd unpackage-client", None, "dhetcd renew --continue"])
+            self.assertEqual([t["id"] for t in job["next_steps"]], ["copy-package", "clients", "restart", "renew"])
             self.assertEqual(self.own_certificates(), before)
             self.lab.check_clients()
             self.assertIn("dhetcd renew --continue", self.renew(expect=REFUSED)[0])
 
-            self.unpack_on_outside_host()
+            copy, unpack = (step["command"] for step in job["next_steps"][:2])
+            self.assertIn("FAILED", self.lab.exec("dh4", ["sh", "-c", unpack], check=False).stdout)
+            self.lab.exec("dh1", ["sh", "-c", copy])
+            self.lab.exec("dh4", ["sh", "-c", unpack])
             self.lab.check_clients()
             _, job = self.renew("--continue")
         writer.check(expect_writes=20)

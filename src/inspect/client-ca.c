@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "client-ca.h"
+
+#include "basic/digest.h"
+#include "basic/names.h"
+#include "deephaven/package-check.h"
+#include "deephaven/tls/package-tls.h"
+#include "restart-need.h"
+
+/* ---- the question ---- */
+
+static void append_chain(char ***list, const Certificates *chain) {
+        _cleanup_free_ char *pem = certificates_format(chain);
+
+        if (chain->n > 0)
+                strv_append_once(list, pem);
+}
+
+/* A former member may still have the package of an earlier first phase. */
+static bool took_part_in_first_phase(const View *v) {
+        const ViewHost *own = view_this_host(v);
+
+        FOREACH_ITEM (change, v, changes)
+                if (own && change->reason == RESTART_COMING_CA)
+                        return streq(change->host, own->address) || strv_contains(change->hosts, own->address);
+        return false;
+}
+
+static char **list_coming_chains(void) {
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        char **chains = NULL;
+
+        if (package_tls_read_file(UNFINISHED_PACKAGE, &tls, NULL) < 0)
+                return NULL;
+
+        FOREACH_ITEM (node, &tls, nodes)
+                append_chain(&chains, &node->client);
+        if (chains)
+                return chains;
+
+        /* The layout of the package's server half is not documented. If the members' certificates were not found in it,
+         * a host has to trust everything that the package's clients trust. */
+        for (size_t i = 0; i < tls.servers.n; i++)
+                append_chain(&chains, &(Certificates){ tls.servers.items + i, 1 });
+        return chains;
+}
+
+static char **list_serving_chains(const View *v) {
+        char **chains = NULL;
+
+        FOREACH_VIEW_HOST (h, v) {
+                const TlsFacts *tls = view_member_tls(v, h);
+
+                if (tls && tls->client.chain && *tls->client.chain)
+                        strv_append_once(&chains, tls->client.chain);
+        }
+        return chains;
+}
+
+static char **list_packaged_clients(void) {
+        _cleanup_(package_archive_freep) PackageArchive *p = NULL;
+        char **names = NULL;
+
+        if (package_archive_read_file(DH_PACKAGE, &p, NULL) < 0)
+                return NULL;
+
+        for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
+                _cleanup_free_ char *name = NULL;
+                const char *below;
+
+                if (!package_client_file(e))
+                        continue;
+
+                below = e->path + strlen(PACKAGE_CLIENT_PREFIX);
+                name = xstrndup(below, strcspn(below, "/"));
+                strv_append_once(&names, name);
+        }
+        return names;
+}
+
+static bool has_renewal(const View *v) {
+        FOREACH_ITEM (change, v, changes)
+                if (change->reason & RESTART_ANY_CA)
+                        return true;
+        return false;
+}
+
+void client_ca_prepare_request(const View *v, Pool **pool, DescribeDeephavenRequest *ret) {
+        *ret = (DescribeDeephavenRequest){};
+        if (!has_renewal(v))
+                return;
+
+        ret->serving = pool_take_strv(pool, list_serving_chains(v));
+        ret->packaged = pool_take_strv(pool, list_packaged_clients());
+        if (took_part_in_first_phase(v))
+                ret->coming = pool_take_strv(pool, list_coming_chains());
+}
+
+/* ---- the update ---- */
+
+void client_update_done(ClientUpdate *update) {
+        free(update->copy);
+        free(update->unpack);
+}
+
+static char *make_copy_command(const char *host) {
+        const char *word = shell_word(host, "HOST");
+
+        if (strchr(word, ':'))
+                return format("scp -p " DH_PACKAGE " 'root@[%s]:" DH_PACKAGE "'", word);
+        return format("scp -p " DH_PACKAGE " root@%s:" DH_PACKAGE, word);
+}
+
+/* The host already has an older package at the same path, which the packager would unpack without an error. */
+static char *make_unpack_command(const char *digest) {
+        return format("cd " DH_SYSCONFIG_DIR " && echo '%s %s' | sha256sum --check && " DH_CONFIG_PACKAGER
+                      " etcd unpackage-client",
+                      shell_word(digest, "SHA256"), basename(DH_PACKAGE));
+}
+
+ClientUpdate client_update_from_here(const char *host) {
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        r = digest_file(DH_PACKAGE, digest);
+        return (ClientUpdate){ NULL, make_copy_command(host), make_unpack_command(r < 0 ? NULL : digest) };
+}
+
+ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
+        const ViewHost *source = NULL;
+
+        FOREACH_VIEW_HOST (h, v) {
+                if (!h->facts.package_digest || !view_member_at(v, h->address) || node_missed_ca(v, &h->deephaven))
+                        continue;
+                if (!source || h->this_host)
+                        source = h;
+        }
+
+        /* The view at the end of a job has no digests. A job keeps the package of its own host up to date. */
+        if (!source)
+                return client_update_from_here(node->host);
+        return (ClientUpdate){ source->address, make_copy_command(node->host),
+                               make_unpack_command(source->facts.package_digest) };
+}
+
+void client_update_add_tasks(const ClientUpdate *update, const char *host, const char *why, Tasks *tasks) {
+        tasks_add_on(tasks, update->source, "copy-package",
+                     format("%s. Copy the configuration package there, with scp or in any other way", why),
+                     xstrdup(update->copy));
+        tasks_add_on(tasks, host, "clients", format("Unpack the new client files on %s", host ?: "each of those hosts"),
+                     xstrdup(update->unpack));
+}
+
+char *client_ca_describe_lacking(const DeephavenFacts *node, const ClusterChange *change) {
+        const CaCheck *check = node_ca_check(node, change);
+        _cleanup_free_ char *names = NULL;
+
+        if (!check)
+                return xstrdup("the client files");
+
+        names = strv_join_first(check->lacking);
+        return format("the client files of %s", names);
+}
