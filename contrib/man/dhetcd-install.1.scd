@@ -99,8 +99,11 @@ dhetcd does not check the TLS certificates that Deephaven requires for every mac
 
 The installer deploys every setting in which its _cluster.cnf_ differs from the installed one. *plan*, *rehearse*
 and *schedule* show these changes, a job logs them, and its summary names those that are not about the etcd nodes.
-Comments and order do not count, and secrets are masked. Below DH_NODE_COUNT=, only settings that the installed file
-lacks count. A job that edits the file deletes those, and names them.
+Comments and order do not count. Below DH_NODE_COUNT=, only settings that the installed file lacks count. A job that
+edits the file deletes those, and names them.
+
+Any value could be a secret, so dhetcd shows only the names, addresses and roles of nodes, DH_VERSION, and numbers and
+booleans whose name suggests no secret. Other values are left out, or appear as "[masked]".
 
 A schedule approves the changes that are pending when you create it. If the run would deploy any other, apart from etcd
 nodes, the doctor reports _schedule-refused_, and the run is refused unless Deephaven is down and waiting for it. To

@@ -94,6 +94,11 @@ static bool is_secret_by_name(const char *full_name, const char *value, Source s
                ends_with_any(name, WORDS("auth", "authorization", "pin"));
 }
 
+bool name_suggests_secret(const char *name) {
+        return contains_any(name, WORDS("pass", "phrase", "secret", "cred", "token", "key", "pw", "pin", "auth", "otp",
+                                        "code", "salt", "seed", "sig", "account", "licen"));
+}
+
 /* Returns the size of the value at *value, and moves *value past an opening quote. A quote in the middle of a word is
  * part of the value, as in a shell's trace of 'it'\''s'. */
 static size_t measure_value(const char **value, size_t max) {
@@ -266,21 +271,11 @@ static bool add_from_text(Secrets *s, const char *text, Source source) {
         return found;
 }
 
-/* Adds the value if it is a secret, and the secrets inside it. Returns whether there are any. */
-static bool add_setting(Secrets *s, const char *name, const char *value) {
-        bool found = add_from_text(s, value, SOURCE_SETTING);
-
-        if (!is_secret_by_name(name, value, SOURCE_SETTING))
-                return found;
-
-        learn(s, value, strlen(value));
-        return true;
-}
-
-bool setting_has_secret(const char *name, const char *value) {
-        _cleanup_(secrets_done) Secrets s = {};
-
-        return add_setting(&s, name, value);
+/* Adds the value if it is a secret, and the secrets inside it. */
+static void add_setting(Secrets *s, const char *name, const char *value) {
+        add_from_text(s, value, SOURCE_SETTING);
+        if (is_secret_by_name(name, value, SOURCE_SETTING))
+                learn(s, value, strlen(value));
 }
 
 bool text_has_secret(const char *text) {

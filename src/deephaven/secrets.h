@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Decides what is secret, for every output of dhetcd. A secret is recognized by its name, as in DH_LDAP_PASSWORD= or
+/* Decides what is secret in the output of scripts and in diffs. A secret is recognized by its name, as in DH_LDAP_PASSWORD= or
  * -Dx.password=, by its place in a URL, by the form of a private key, or because it has been added to a Secrets. An
  * unknown or encoded password without such a context is not recognized. */
 
@@ -31,9 +31,11 @@ void secrets_add(Secrets *s, const char *text);
 void secrets_add_package(Secrets *s, const char *path);
 void secrets_add_host(Secrets *s);
 
-/* These return whether a setting, the text of a configuration file, or a file is or contains a secret. The hash
- * of such a file must not be logged, because a reader of the journal could test guesses against it. */
-bool setting_has_secret(const char *name, const char *value);
+/* Returns whether even a number or a boolean may be a secret under this name. */
+bool name_suggests_secret(const char *name);
+
+/* These return whether the text of a configuration file, or a file, is or contains a secret. The hash of such a file
+ * must not be logged, because a reader of the journal could test guesses against it. */
 bool text_has_secret(const char *text);
 bool file_has_secret(const char *path);
 

@@ -99,7 +99,7 @@ static void test_other_changes(void **state) {
         expect(SITE, SITE "DH_NODE_3_NAME=q\nDH_NODE_3_ROLE_ETCD=true\nDH_NODE_3_ROLE_QUERY=true\n",
                "NAME of node q: - > q; ROLE_ETCD of node q: - > true; ROLE_QUERY of node q: - > true");
         expect(SITE, SITE MERGE(3), "NAME of node m#3: - > m; ROLE_MERGE of node m#3: - > true");
-        expect(SITE "DH_CITY=K\xf6ln\n", SITE "DH_CITY=K\xe4ln\n", "DH_CITY: K?ln > K?ln");
+        expect(SITE "DH_CITY=K\xf6ln\n", SITE "DH_CITY=K\xe4ln\n", "DH_CITY: [masked] > [masked]");
         expect(SITE, SITE "DH_VERSION = 2", "(lines that are not KEY=value): - > [masked]");
 }
 
@@ -112,6 +112,17 @@ static void test_secrets(void **state) {
         expect(SITE, SITE "DH_API_TOKEN=1\n", "DH_API_TOKEN: - > [masked]");
         expect(SITE, SITE "DH_OPTS=-Dpassword=1\n", "DH_OPTS: - > [masked]");
         expect(SITE, SITE "DH_PROXY=http://me:1@proxy\n", "DH_PROXY: - > [masked]");
+
+        /* Nothing marks these as secrets. */
+        expect(SITE, SITE "DH_ALERTS=https://hooks.example.com/T01/B02/x\n", "DH_ALERTS: - > [masked]");
+        expect(SITE, SITE "DH_NODE_2_ALERTS=abc123\n", "ALERTS of node m: - > [masked]");
+        expect(SITE, SITE "DH_NODE_2_HOST=me:1@m\n", "HOST of node m: - > [masked]");
+        expect(SITE, SITE "DH_VERSION=https://store/x?sig=1\n", "DH_VERSION: [masked] > [masked]");
+        expect(SITE, SITE "DH_SUBSCRIBER=4111111111111111\n", "DH_SUBSCRIBER: - > [masked]");
+        expect(SITE "DH_X=1234\n", SITE "DH_X=abcd\n", "DH_X: [masked] > [masked]");
+
+        expect(SITE, SITE "DH_VERSION=1.20240517.344\nDH_PORT=8123\nDH_ENVOY=False\n",
+               "DH_VERSION: 1 > 1.20240517.344; DH_PORT: - > 8123; DH_ENVOY: - > False");
 
         assert_null(strstr(record, "hunter2"));
         assert_string_not_equal(record, other);

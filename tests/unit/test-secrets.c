@@ -67,7 +67,7 @@ static Secrets secrets_of_cnf(const char *text) {
         return s;
 }
 
-/* A setting that is masked as a pending change is masked wherever its secret appears, even without its name. */
+/* The secret of a setting is masked wherever it appears, even without its name. */
 static void test_secret_settings(void **state) {
         static const char *const cases[][3] = {
                 { "DH_LDAP_BINDPW", "Marker", "Marker" },
@@ -94,7 +94,6 @@ static void test_secret_settings(void **state) {
                                 format("%s%s=\"%s\"\n", commented ? "#" : "", cases[i][0], cases[i][1]);
                         _cleanup_(secrets_done) Secrets s = secrets_of_cnf(text);
 
-                        assert_true(setting_has_secret(cases[i][0], cases[i][1]));
                         assert_true(text_has_secret(text));
                         if (!commented || !streq(cases[i][0], "DH_NOTE"))
                                 expect(&s, cases[i][2], SECRET_MASK);
@@ -121,7 +120,7 @@ static void test_ordinary_settings(void **state) {
                 _cleanup_free_ char *line = format("%s=\"%s\"", cases[i][0], cases[i][1]);
                 _cleanup_(secrets_done) Secrets s = secrets_of_cnf(line);
 
-                assert_false(setting_has_secret(cases[i][0], cases[i][1]));
+                assert_false(text_has_secret(line));
                 expect_unchanged(&s, line);
         }
 }

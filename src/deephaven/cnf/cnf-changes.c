@@ -15,7 +15,10 @@
 #define KEY_DIGEST "(key)"      /* in a record, beside the sections */
 #define INSTALLED "(installed)" /* likewise: the settings of the installed file; absent up to release 2.0.0 */
 #define DIGITS "0123456789"
+#define WORD_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz" DIGITS "._-"
 #define DIGEST_DIGITS 16U
+#define NUMBER_DIGITS_MAX 9U /* a longer number may be a token */
+#define VERSION_SIZE_MAX 64U
 
 void cnf_changes_done(CnfChanges *changes) {
         pool_free(changes->pool);
@@ -166,27 +169,60 @@ static bool is_membership_change(const json_t *before, const json_t *after, cons
                                              starts_with(name, "ROLE_") || json_object_size(after) == 2);
 }
 
-static const char *show_value(Pool **pool, const char *name, const char *value) {
+static bool consists_of(const char *text, const char *characters, size_t max) {
+        return strlen(text) <= max && text[strspn(text, characters)] == '\0';
+}
+
+static bool is_boolean(const char *value) {
+        static const char *const words[] = { "true", "false", "yes", "no", "on", "off" };
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
+                if (strcasecmp(value, words[i]) == 0)
+                        return true;
+        return false;
+}
+
+/* Returns whether the setting gives the name or address of its node. */
+static bool identifies_node(const char *node, const char *name, const char *value) {
+        char *const names[] = { "NAME", "HOST", "FQDN", "ADDRESS", "IP", "INSTALLER_ROUTE", NULL };
+
+        if (streq(node, GENERAL) || !consists_of(value, WORD_CHARACTERS ":", HOST_MAX))
+                return false;
+        return strv_contains(names, name) || streq(value, node);
+}
+
+/* Any text may be a token or contain a login, whatever its name is, so only a few kinds of value are ever shown. */
+static bool is_harmless(const char *node, const char *name, const char *value) {
+        if (!value || identifies_node(node, name, value) || is_role(name, value))
+                return true;
+        if (streq(name, "DH_VERSION"))
+                return consists_of(value, WORD_CHARACTERS "+", VERSION_SIZE_MAX);
+        if (name_suggests_secret(name))
+                return false;
+        return is_boolean(value) || consists_of(value, DIGITS, NUMBER_DIGITS_MAX);
+}
+
+static const char *show_value(Pool **pool, const char *value, bool harmless) {
         if (!value)
                 return NULL;
-        if (streq(name, OTHER_LINES) || setting_has_secret(name, value))
-                return SECRET_MASK;
-        return pool_strdup(pool, SHORT(value));
+        return harmless ? pool_strdup(pool, SHORT(value)) : SECRET_MASK;
 }
 
 static void compare_setting(CnfChanges *changes, const char *node, const json_t *before, const json_t *after,
                             const char *name) {
         const char *from = json_get_string(before, name), *to = json_get_string(after, name);
+        bool harmless;
 
         if (streq(from, to))
                 return;
 
+        harmless = is_harmless(node, name, from) && is_harmless(node, name, to);
         changes->items = xreallocarray(changes->items, changes->n_items + 1, sizeof(CnfChange));
         changes->items[changes->n_items++] = (CnfChange){
                 .node = streq(node, GENERAL) ? NULL : pool_strdup(&changes->pool, node),
                 .setting = pool_strdup(&changes->pool, SHORT(name)),
-                .from = show_value(&changes->pool, name, from),
-                .to = show_value(&changes->pool, name, to),
+                .from = show_value(&changes->pool, from, harmless),
+                .to = show_value(&changes->pool, to, harmless),
                 .membership = !streq(node, GENERAL) && is_membership_change(before, after, name),
                 .drops_etcd_node = !after && has_etcd_role(before),
         };
@@ -326,8 +362,16 @@ char *cnf_change_name(const CnfChange *change) {
         return format("%s of node %s", change->setting, change->node);
 }
 
+static const char *describe_action(const CnfChange *change) {
+        if (!change->from)
+                return "added";
+        return change->to ? "changed" : "removed";
+}
+
 char *cnf_change_describe(const CnfChange *change) {
         _cleanup_free_ char *name = cnf_change_name(change);
 
+        if (streq(change->from ?: change->to, SECRET_MASK))
+                return format("%s is %s", name, describe_action(change));
         return format("%s: %s -> %s", name, change->from ?: "(not set)", change->to ?: "(not set)");
 }

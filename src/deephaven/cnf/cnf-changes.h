@@ -21,7 +21,7 @@ typedef struct CnfChanges {
 
 void cnf_changes_done(CnfChanges *changes);
 
-/* Lists the settings that differ. The values of those that look like secrets are masked. */
+/* Lists the settings that differ. A value is masked unless it is known to be harmless. */
 CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after);
 
 /* Returns whether a job that adds or replaces members makes such a change itself. Every job verifies that the etcd
@@ -65,5 +65,5 @@ int cnf_record_directory(const char *dir, char **ret, Error **reterr) _must_chec
 /* Returns the name of the setting, such as "DH_VERSION" or "ROLE_MERGE of node dh4". Caller frees. */
 char *cnf_change_name(const CnfChange *change);
 
-/* Returns "NAME: FROM -> TO". Caller frees. */
+/* Returns "NAME: FROM -> TO", or for masked values a text such as "NAME is changed". Caller frees. */
 char *cnf_change_describe(const CnfChange *change);
