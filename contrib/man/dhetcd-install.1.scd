@@ -99,15 +99,18 @@ dhetcd does not check the TLS certificates that Deephaven requires for every mac
 
 The installer deploys every setting in which its _cluster.cnf_ differs from the installed one. *plan*, *rehearse*
 and *schedule* show these changes, a job logs them, and its summary names those that are not about the etcd nodes.
-Comments and order do not count. Below DH_NODE_COUNT=, only settings that the installed file lacks count. A job that
-edits the file deletes those, and names them.
+Comments and order do not count. Below DH_NODE_COUNT=, a setting counts if the installed file lacks it, or if its value
+has changed while the settings above that line have not. A job that edits the file deletes the appended settings, and
+names those that the installed file lacks.
 
 Any value could be a secret, so dhetcd shows only the names, addresses and roles of nodes, DH_VERSION, and numbers and
 booleans whose name suggests no secret. Other values are left out, or appear as "[masked]".
 
 A schedule approves the changes that are pending when you create it. If the run would deploy any other, apart from etcd
 nodes, the doctor reports _schedule-refused_, and the run is refused unless Deephaven is down and waiting for it. To
-accept the change, remove the schedule and create it again.
+accept the change, remove the schedule and create it again. The run is also refused if the approval cannot be checked,
+because the schedule's record is damaged or the installed _cluster.cnf_ cannot be read. *schedule* fails if it cannot
+read either file.
 
 ## Known obstacles
 

@@ -5,7 +5,7 @@
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "clocks.h"
-#include "deephaven/cnf/cnf-changes.h"
+#include "deephaven/cnf/cnf-approval.h"
 #include "deferred-refusal.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"

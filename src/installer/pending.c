@@ -3,6 +3,7 @@
 #include "pending.h"
 
 #include "basic/advice.h"
+#include "deephaven/cnf/cnf-approval.h"
 #include "site/folder.h"
 #include "site/state.h"
 
@@ -94,17 +95,6 @@ int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
         return NOTE(w, job_notes, cnf_changes, names, reterr);
 }
 
-static int read_key_of_record(const char *record, char **ret, Error **reterr) {
-        int r;
-
-        r = cnf_record_key_read(ret, reterr);
-        if (r < 0)
-                return r;
-        if (cnf_record_has_other_key(record, *ret))
-                return fail(reterr, -ENOKEY, CNF_RECORD_KEY " has been replaced");
-        return 0;
-}
-
 static int refuse_changes(const char *dir, char *const *edited, char *const *reverted, Error **reterr) {
         _cleanup_free_ char *list = strv_join_first(edited ?: reverted), *path = format("%s/" CNF_FILE, dir);
         Advice *compare = advise("To compare the installer's file with the installed one, run",
@@ -118,29 +108,40 @@ static int refuse_changes(const char *dir, char *const *edited, char *const *rev
                     advise_text("Copy the installed values to that file, or accept it by scheduling the job again"));
 }
 
-int pending_changes_check_approval(Work *w, Error **reterr) {
+static int find_unapproved(Work *w, const Installer *i, char ***ret_edited, char ***ret_reverted, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *installed = NULL;
+        _cleanup_free_ char *key = NULL;
+        int r;
+
+        r = cnf_record_key_read(&key, reterr);
+        if (r < 0)
+                return r;
+
+        r = cnf_read_if_present(CNF_INSTALLED, &installed, reterr);
+        if (r < 0)
+                return r;
+
+        const CnfRun run = { i->cnf, installed, w->request->options.all_roles, installer_state(w)->regenerates_cnf };
+        return cnf_find_unapproved(&run, w->request->options.scheduled_cnf, key, ret_edited, ret_reverted, reterr);
+}
+
+int pending_changes_check_approval(Work *w, Error **reterr) {
         _cleanup_strv_ char **edited = NULL, **reverted = NULL;
         _cleanup_(installer_done) Installer i = {};
-        _cleanup_free_ char *key = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!w->request->options.scheduled_cnf)
                 return 0;
 
-        r = read_key_of_record(w->request->options.scheduled_cnf, &key, &why);
-        if (r < 0)
-                return fail(reterr, r, CNF_FILE " cannot be compared with what was scheduled: %s", CAUSE(why, r),
-                            advise_text("Check the file, and schedule the job again"));
-
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
         if (r < 0)
                 return r;
 
-        (void) (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) < 0);
+        r = find_unapproved(w, &i, &edited, &reverted, &why);
+        if (r < 0)
+                return fail(reterr, r, CNF_FILE " cannot be compared with what was scheduled: %s", CAUSE(why, r),
+                            advise_text("Check the file, and schedule the job again"));
 
-        const CnfRun run = { i.cnf, installed, w->request->options.all_roles, installer_state(w)->regenerates_cnf };
-        cnf_find_unapproved(&run, w->request->options.scheduled_cnf, key, &edited, &reverted);
         return edited || reverted ? refuse_changes(i.dir, edited, reverted, reterr) : 0;
 }

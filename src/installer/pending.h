@@ -17,5 +17,6 @@ void pending_changes_foresee_deletion(Work *w, const ClusterCnf *cnf);
 int pending_changes_note_deleted(Work *w, const ClusterCnf *before, const ClusterCnf *after,
                                  Error **reterr) _must_check_;
 
-/* Refuses a scheduled run that would deploy a change which was not pending when it was scheduled. */
+/* Refuses a scheduled run that would deploy a change which was not pending when it was scheduled, or for which
+ * that cannot be checked. */
 int pending_changes_check_approval(Work *w, Error **reterr) _must_check_;

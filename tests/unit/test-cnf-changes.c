@@ -3,7 +3,7 @@
 #include "test-util.h"
 
 #include "basic/string-util.h"
-#include "deephaven/cnf/cnf-changes.h"
+#include "deephaven/cnf/cnf-approval.h"
 
 #define GENERAL "DH_VERSION=\"1\"\nDH_LDAP_PASSWORD=hunter2\n"
 #define INFRA(n) "DH_NODE_" #n "_NAME=a\nDH_NODE_" #n "_ROLE_INFRA=true\nDH_NODE_" #n "_ROLE_ETCD=true\n"
@@ -47,7 +47,7 @@ static char *unapproved(const char *installed_then, const char *then, const char
 
         run.cnf = d;
         run.installed = c;
-        cnf_find_unapproved(&run, record, key, &edited, &reverted);
+        assert_int_equal(cnf_find_unapproved(&run, record, key, &edited, &reverted, NULL), 0);
         STRV_FOREACH (name, reverted) {
                 _cleanup_free_ char *text = format("reverts %s", *name);
 
@@ -126,20 +126,28 @@ static void test_secrets(void **state) {
 
         assert_null(strstr(record, "hunter2"));
         assert_string_not_equal(record, other);
-        assert_false(cnf_record_has_other_key(record, key));
-        assert_true(cnf_record_has_other_key(other, key));
+        assert_int_equal(cnf_find_unapproved(&(CnfRun){ cnf, cnf }, other, key, NULL, NULL, NULL), -ENOKEY);
 }
 
 static void test_damaged_record_approves_nothing(void **state) {
-        static const char *const records[] = { "", "[1]", "{\"\":7,\"a\":{\"ROLE_ETCD\":[]},\"(installed)\":1}" };
-        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(SITE), *cnf = parse(SITE JAVA(21));
+        static const char *const records[] = {
+                "", "[1]", "{\"\":{}", "{\"\":7}", "{\"a\":{}}", "{\"\":{},\"a\":{\"ROLE_ETCD\":[]}}",
+                "{\"\":{},\"(installed)\":1}", "{\"\":{},\"(generated)\":[]}",
+        };
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(SITE JAVA(21)), *cnf = parse(SITE);
 
-        for (size_t i = 0; i < ELEMENTSOF(records); i++) {
-                _cleanup_strv_ char **edited = NULL, **reverted = NULL;
+        for (size_t i = 0; i < ELEMENTSOF(records); i++)
+                assert_int_equal(cnf_find_unapproved(&(CnfRun){ cnf, installed }, records[i], key, NULL, NULL, NULL),
+                                 -EBADMSG);
+}
 
-                cnf_find_unapproved(&(CnfRun){ cnf, installed }, records[i], key, &edited, &reverted);
-                assert_true(strv_contains(edited, "DH_JAVA"));
-        }
+static void test_empty_record_approves_no_deletion(void **state) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(SITE JAVA(21)), *cnf = parse(SITE ETCD(3));
+        _cleanup_strv_ char **edited = NULL, **reverted = NULL;
+
+        assert_int_equal(cnf_find_unapproved(&(CnfRun){ cnf, installed }, "{}", key, &edited, &reverted, NULL), 0);
+        assert_int_equal(strv_length(edited), 1);
+        assert_string_equal(edited[0], "DH_JAVA");
 }
 
 static void test_only_unapproved_changes_refuse(void **state) {
@@ -160,7 +168,7 @@ static void test_only_unapproved_changes_refuse(void **state) {
         expect_refusal(MERGE(1) INFRA(2), MERGE(1) INFRA(2), MERGE(1), MERGE(1), "");
 }
 
-static void test_installed_file_is_unreadable(void **state) {
+static void test_installed_file_is_missing(void **state) {
         expect_refusal(SITE, SITE JAVA(21), NULL, SITE JAVA(21) ETCD(3), "");
         expect_refusal(SITE, SITE, NULL, SITE JAVA(21), "DH_JAVA");
         expect_refusal(NULL, SITE JAVA(21), SITE, SITE JAVA(21), "");
@@ -180,12 +188,11 @@ static void test_record_of_2_0_0(void **state) {
                 { SITE JAVA(17), SITE JAVA(25), "DH_JAVA" },
         };
 
-        assert_false(cnf_record_has_other_key(record, key));
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(cases[i][0]), *cnf = parse(cases[i][1]);
                 _cleanup_strv_ char **edited = NULL, **reverted = NULL;
 
-                cnf_find_unapproved(&(CnfRun){ cnf, installed }, record, key, &edited, &reverted);
+                assert_int_equal(cnf_find_unapproved(&(CnfRun){ cnf, installed }, record, key, &edited, &reverted, NULL), 0);
                 assert_true(streq(edited ? *edited : NULL, cases[i][2]));
                 assert_null(reverted);
         }
@@ -218,6 +225,22 @@ static void test_appended_settings(void **state) {
         assert_null(strstr(record, "hunter3"));
 }
 
+static void test_new_value_of_an_installed_appended_setting(void **state) {
+        static const char before[] = SITE GENERATED JAVA(21), after[] = SITE GENERATED JAVA(25);
+
+        expect(before, after, "DH_JAVA: 21 > 25");
+        expect_refusal(before, before, after, before, "reverts DH_JAVA");
+        expect_refusal(before, before, after, after, "");
+        expect_refusal(before, before, before, after, "", .regenerates = true);
+
+        /* The file was prepared for a new node before the job was scheduled. */
+        expect_refusal(before, SITE ETCD(3) GENERATED JAVA(21), before, SITE ETCD(3) GENERATED JAVA(25), "DH_JAVA");
+
+        /* The jar has run again, with the same input and with another. */
+        expect(SITE GENERATED, SITE "DH_NODE_COUNT=2\nDH_NODE_1_FQDN=a\nDH_NODE_2_FQDN=m\nDH_TIME=2\n", "");
+        expect(SITE GENERATED "DH_ETCD_NODES=a\n", SITE ETCD(3) GENERATED "DH_ETCD_NODES=a,e\n", "");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_form_does_not_count),
@@ -226,9 +249,11 @@ int main(void) {
                 cmocka_unit_test(test_secrets),
                 cmocka_unit_test(test_damaged_record_approves_nothing),
                 cmocka_unit_test(test_only_unapproved_changes_refuse),
-                cmocka_unit_test(test_installed_file_is_unreadable),
+                cmocka_unit_test(test_installed_file_is_missing),
                 cmocka_unit_test(test_record_of_2_0_0),
                 cmocka_unit_test(test_appended_settings),
+cmocka_unit_test(test_new_value_of_an_installed_appended_setting),
+cmocka_unit_test(test_empty_record_approves_no_deletion),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

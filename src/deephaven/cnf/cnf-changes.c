@@ -1,19 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The settings of a file are kept as a JSON object with one section for each node, and the section GENERAL for the
- * other keys. A section maps names to values, which need not be UTF-8. */
-
 #include "cnf-changes.h"
 
 #include "basic/digest.h"
-#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/secrets.h"
 
-#define GENERAL ""
+#define GENERAL CNF_GENERAL
 #define OTHER_LINES "(lines that are not KEY=value)"
-#define KEY_DIGEST "(key)"      /* in a record, beside the sections */
-#define INSTALLED "(installed)" /* likewise: the settings of the installed file; absent up to release 2.0.0 */
+#define ABOVE "(above)" /* in a list of generated settings: all settings above them */
 #define DIGITS "0123456789"
 #define WORD_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz" DIGITS "._-"
 #define DIGEST_DIGITS 16U
@@ -100,7 +95,7 @@ static char *join_other_lines(const ClusterCnf *cnf) {
         return lines ? strv_join(lines, "\n") : NULL;
 }
 
-static json_t *text_to_digest(const char *text, const char *key) {
+json_t *cnf_digest(const char *text, const char *key) {
         char hex[DIGEST_HEX_SIZE];
 
         digest_keyed(key, CNF_RECORD_KEY_SIZE, text, hex);
@@ -112,12 +107,10 @@ static bool is_role(const char *name, const char *value) {
 }
 
 static json_t *store_value(const char *name, const char *value, const char *key) {
-        return key && !is_role(name, value) ? text_to_digest(value, key) : json_string_nocheck(value);
+        return key && !is_role(name, value) ? cnf_digest(value, key) : json_string_nocheck(value);
 }
 
-/* `reference` is as for is_appended(). With a `key`, every value except a role is replaced by its digest. Caller
- * frees. */
-static json_t *list_settings(const ClusterCnf *cnf, const ClusterCnf *reference, const char *key) {
+json_t *cnf_settings_list(const ClusterCnf *cnf, const ClusterCnf *reference, const char *key) {
         json_t *settings = json_object(), *sections[CNF_NODES_MAX + 1] = { json_object() };
         _cleanup_free_ char *other_lines = join_other_lines(cnf);
 
@@ -239,7 +232,7 @@ static void compare_section(CnfChanges *changes, const char *node, json_t *befor
                         compare_setting(changes, node, before, after, name);
 }
 
-static CnfChanges compare_settings(json_t *before, json_t *after) {
+CnfChanges cnf_settings_compare(json_t *before, json_t *after) {
         CnfChanges changes = {};
         const char *node;
         json_t *section;
@@ -252,106 +245,65 @@ static CnfChanges compare_settings(json_t *before, json_t *after) {
         return changes;
 }
 
-CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after) {
-        _cleanup_json_ json_t *old = list_settings(before, after, NULL), *new = list_settings(after, before, NULL);
+/* ---- edits in the generated part ---- */
 
-        return compare_settings(old, new);
+/* The jar may record when it ran. */
+static bool is_time_stamp(const char *key) {
+        char *const words[] = { "TIME", "DATE", "TIMESTAMP", "STAMP", "AT", "ON", "GENERATED", NULL };
+        const char *last = strrchr(key, '_');
+
+        return strv_contains(words, last ? last + 1 : key);
 }
 
-/* ---- the record of a schedule ---- */
+json_t *cnf_generated_list(const ClusterCnf *cnf, const char *key) {
+        _cleanup_json_ json_t *above = cnf_settings_list(cnf, /* reference= */ NULL, key);
+        _cleanup_free_ char *text = NULL;
+        json_t *list = json_object();
 
-char *cnf_record_settings(const ClusterCnf *cnf, const ClusterCnf *installed,
-                          const char key[static CNF_RECORD_KEY_SIZE]) {
-        _cleanup_json_ json_t *settings = list_settings(cnf, installed, key);
+        FOREACH_ITEM (entry, cnf, entries) {
+                _cleanup_json_ json_t *digest = NULL;
 
-        if (installed)
-                (void) json_object_set_new(settings, INSTALLED, list_settings(installed, NULL, key));
-        (void) json_object_set_new(settings, KEY_DIGEST, text_to_digest(KEY_DIGEST, key));
-        return json_dumps(settings, JSON_COMPACT);
-}
-
-bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECORD_KEY_SIZE]) {
-        _cleanup_json_ json_t *settings = json_loads(record, 0, NULL), *digest = text_to_digest(KEY_DIGEST, key);
-        const json_t *recorded = json_object_get(settings, KEY_DIGEST);
-
-        return recorded && !json_equal(recorded, digest);
-}
-
-static const CnfChange *find_change(const CnfChanges *changes, const CnfChange *like) {
-        FOREACH_ITEM (change, changes, items)
-                if (streq(change->node, like->node) && streq(change->setting, like->setting))
-                        return change;
-        return NULL;
-}
-
-static bool have_same_version(const json_t *a, const json_t *b) {
-        return streq(json_get_string(json_object_get(a, GENERAL), "DH_VERSION"),
-                     json_get_string(json_object_get(b, GENERAL), "DH_VERSION"));
-}
-
-void cnf_find_unapproved(const CnfRun *run, const char *record, const char key[static CNF_RECORD_KEY_SIZE],
-                         char ***ret_edited, char ***ret_reverted) {
-        _cleanup_json_ json_t *then = json_loads(record, 0, NULL), *now = list_settings(run->cnf, NULL, key);
-        _cleanup_json_ json_t *installed_then = json_incref(json_object_get(then, INSTALLED));
-        _cleanup_json_ json_t *installed = run->installed ? list_settings(run->installed, NULL, key) : NULL;
-        _cleanup_(cnf_changes_done) CnfChanges pending = {}, edits = {}, installations = {};
-
-        (void) json_object_del(then, INSTALLED);
-        if (installed && installed_then) {
-                installations = compare_settings(installed_then, installed);
-
-                /* The jar of another version may generate settings that only look appended. */
-                if (!run->regenerates && have_same_version(installed, now)) {
-                        json_decref(now);
-                        now = list_settings(run->cnf, run->installed, key);
-                }
-        }
-        edits = compare_settings(then, now);
-        pending = compare_settings(installed ?: then, now);
-
-        FOREACH_ITEM (change, &pending, items) {
-                _cleanup_free_ char *name = cnf_change_name(change);
-                const CnfChange *edit = find_change(&edits, change);
-
-                /* Without the installed file, a deleted node may be one that another job has replaced. */
-                if (cnf_change_is_routine(change, run->all_roles || !installed))
+                if (!entry->generated || is_time_stamp(entry->key))
                         continue;
 
-                if (edit && !cnf_change_is_routine(edit, run->all_roles))
-                        strv_append(ret_edited, name);
-                else if (!edit && find_change(&installations, change))
-                        strv_append(ret_reverted, name);
+                /* A key that is set several times gets the digests of all its values. */
+                digest = cnf_digest(entry->value, key);
+                (void) json_object_set_new(
+                        list, entry->key,
+                        json_sprintf("%s%s", json_get_string(list, entry->key) ?: "", json_string_value(digest)));
         }
+
+        text = check_alloc(json_dumps(above, JSON_COMPACT | JSON_SORT_KEYS));
+        (void) json_object_set_new(list, ABOVE, cnf_digest(text, key));
+        return list;
 }
 
-int cnf_record_key_read(char **ret, Error **reterr) {
-        _cleanup_free_ char *key = NULL;
-        size_t size;
-        int r;
+bool cnf_generated_was_edited(const json_t *before, const json_t *after, const char *setting) {
+        const char *from = json_get_string(before, setting), *to = json_get_string(after, setting);
 
-        r = read_file(CNF_RECORD_KEY, CNF_RECORD_KEY_SIZE, /* follow= */ false, &key, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, CNF_RECORD_KEY, CNF_RECORD_KEY_SIZE);
-        if (size != CNF_RECORD_KEY_SIZE)
-                return fail(reterr, -EBADMSG, CNF_RECORD_KEY " is damaged");
-
-        *ret = TAKE_PTR(key);
-        return 0;
+        /* A further assignment to the same key is found as an appended setting. */
+        if (!from || !to || streq(from, to) || strlen(from) != strlen(to))
+                return false;
+        return streq(json_get_string(before, ABOVE), json_get_string(after, ABOVE));
 }
 
-int cnf_record_directory(const char *dir, char **ret, Error **reterr) {
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *key = NULL;
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL, *installed = NULL;
-        int r;
+static void add_generated_edits(const ClusterCnf *before, const ClusterCnf *after, json_t *old, json_t *new) {
+        static const char any_key[CNF_RECORD_KEY_SIZE] = {}; /* These digests are not stored. */
+        _cleanup_json_ json_t *from = cnf_generated_list(before, any_key), *to = cnf_generated_list(after, any_key);
+        const ClusterCnf *const files[] = { before, after };
+        json_t *const sections[] = { json_object_get(old, GENERAL), json_object_get(new, GENERAL) };
 
-        r = cnf_record_key_read(&key, reterr);
-        if (r < 0)
-                return r;
+        for (size_t i = 0; i < ELEMENTSOF(files); i++)
+                FOREACH_ITEM (entry, files[i], entries)
+                        if (cnf_generated_was_edited(from, to, entry->key))
+                                (void) json_object_set_new(sections[i], entry->key, json_string_nocheck(entry->value));
+}
 
-        (void) (cluster_cnf_read(CNF_INSTALLED, &installed, NULL) < 0);
-        (void) (cluster_cnf_read(path, &cnf, NULL) < 0);
-        *ret = cnf || installed ? cnf_record_settings(cnf ?: installed, installed, key) : xstrdup("{}");
-        return 0;
+CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after) {
+        _cleanup_json_ json_t *old = cnf_settings_list(before, after, NULL), *new = cnf_settings_list(after, before, NULL);
+
+        add_generated_edits(before, after, old, new);
+        return cnf_settings_compare(old, new);
 }
 
 /* ---- names ---- */

@@ -4,13 +4,10 @@
 /* Compares the settings of two versions of cluster.cnf. Comments, order, quotes and the generated part do not count,
  * except for settings that a person has appended to it. Nodes are identified by their names, not their numbers. */
 
-#include "basic/names.h"
 #include "cluster-cnf.h"
 #include "protocol/probe.h"
 
-/* The random key of the digests that a schedule stores in place of values. dhetcdd creates it, and only root can read
- * it, so nobody else can test a guessed password against a digest. */
-#define CNF_RECORD_KEY DHETCD_STATE_DIR "/schedule.key"
+#define CNF_GENERAL ""
 #define CNF_RECORD_KEY_SIZE 32U
 
 typedef struct CnfChanges {
@@ -34,33 +31,22 @@ static inline bool cnf_change_is_routine(const CnfChange *change, bool all_roles
  * `reference` has nothing like them. `reference` may be NULL. */
 void cnf_list_appended(const ClusterCnf *cnf, const ClusterCnf *reference, char ***keys);
 
-/* Returns a record of the settings of both files that reveals their names and the roles, but no other value.
- * `installed` may be NULL. Caller frees. */
-char *cnf_record_settings(const ClusterCnf *cnf, const ClusterCnf *installed,
-                          const char key[static CNF_RECORD_KEY_SIZE]);
+/* Returns the settings as a JSON object with one section for each node, and the section CNF_GENERAL for the other keys.
+ * A section maps names to values, which need not be UTF-8. With a `key`, every value except a role is replaced by its
+ * digest. `reference` is as above. Caller frees. */
+json_t *cnf_settings_list(const ClusterCnf *cnf, const ClusterCnf *reference, const char *key);
+CnfChanges cnf_settings_compare(json_t *before, json_t *after);
 
-/* Returns whether the record was made with another key, so that its digests cannot be compared. */
-bool cnf_record_has_other_key(const char *record, const char key[static CNF_RECORD_KEY_SIZE]);
+/* Returns a keyed digest as a JSON string. */
+json_t *cnf_digest(const char *text, const char *key);
 
-typedef struct CnfRun {
-        const ClusterCnf *cnf;       /* in the installer directory */
-        const ClusterCnf *installed; /* NULL if it cannot be read */
-        bool all_roles;              /* the job may delete a node with all its roles */
-        bool regenerates;            /* the job replaces the generated part, or has done so */
-} CnfRun;
+/* Returns digests of the settings in the generated part, and of the settings from which the jar generates it. Caller
+ * frees. */
+json_t *cnf_generated_list(const ClusterCnf *cnf, const char *key);
 
-/* Names the changes that a run would deploy, although they were not pending when the record was made. `ret_edited` gets
- * the settings that were edited since, and `ret_reverted` those that were installed from elsewhere, and that the run
- * would overwrite. A damaged record approves nothing. */
-void cnf_find_unapproved(const CnfRun *run, const char *record, const char key[static CNF_RECORD_KEY_SIZE],
-                         char ***ret_edited, char ***ret_reverted);
-
-/* Reads CNF_RECORD_KEY. Caller frees. */
-int cnf_record_key_read(char **ret, Error **reterr) _must_check_;
-
-/* Returns the record for a new schedule. If the installer directory has no readable cluster.cnf yet, nobody can have
- * approved a change, so the installed file is recorded instead. Caller frees. */
-int cnf_record_directory(const char *dir, char **ret, Error **reterr) _must_check_;
+/* Returns whether a setting has different values in two such lists, although the jar had the same input. A person has
+ * then changed it, and has probably appended it earlier. */
+bool cnf_generated_was_edited(const json_t *before, const json_t *after, const char *setting);
 
 /* Returns the name of the setting, such as "DH_VERSION" or "ROLE_MERGE of node dh4". Caller frees. */
 char *cnf_change_name(const CnfChange *change);

@@ -10,7 +10,7 @@
 #include "basic/record-array.h"
 #include "basic/time-of-day.h"
 #include "caller.h"
-#include "deephaven/cnf/cnf-changes.h"
+#include "deephaven/cnf/cnf-approval.h"
 #include "dhetcdd/job-policy.h"
 #include "deephaven/installation-host.h"
 #include "disk/add-timer.h"

@@ -109,6 +109,25 @@ class Approval(SiteCase):
         self.assertIn("has changed since the job was scheduled: DH_APPENDED", self.refusals())
         self.assertIn("DH_APPENDED - 2", self.said("plan", AT, *NEW))
 
+    def test_approval_that_cannot_be_checked(self):
+        installed, timer = "/etc/sysconfig/deephaven/cluster.cnf", f"/etc/systemd/system/dhetcd-add@{NEW[0]}.timer.d"
+        damage, repair = f"printf '\\0' >>{installed}", f"truncate -s -1 {installed}"
+
+        self.typed(damage)
+        self.assertIn(f"{installed} is unusable",
+                      self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW, expect=REFUSED))
+        self.typed(repair)
+        self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
+        self.assertEqual(self.refusals(), "[]")
+
+        self.typed(f"sed -i '2s/\\(scheduled-cnf\": *\"\\)./\\1/' {timer}/50-schedule.conf")
+        self.assertIn("record of the approved settings is damaged", self.refusals())
+        self.said("unschedule", NEW[0])
+
+        job = self.run_at_its_time(lambda: self.typed(damage))
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("refused", 0))
+        self.assertIn(f"{installed} is unusable", job["text"])
+
     def test_scheduling_is_in_the_audit_trail(self):
         self.said("schedule", "--no-check", "--reason=CHG-1042", "--on=2098-01-01", *NEW)
         self.assertRegex(self.said("schedule"), r"NODES BY REASON .* root CHG-1042")
