@@ -27,7 +27,8 @@ The output of the scripts and the installer goes to the journal. dhetcd masks th
 - private keys in PEM format
 - the answers that *Answer=* takes from files
 - other answers, the variables of *Environment=* and the settings and comments in _cluster.cnf_, if a name such as
-  DH_LDAP_BINDPW or -Dx.password= suggests a secret, and the login in any URL
+  DH_LDAP_BINDPW or -Dx.password= suggests a secret; this includes a default, as in ${NAME:-secret}
+- webhooks, the login or signature in a URL, and the password in *-u* _USER_:_PASSWORD_
 
 Masking does not recognize an encoded password, or without its name a new one or one of up to three characters. It
 does not cover a script's own log files.

@@ -27,7 +27,8 @@
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 
 #define BLANKS " \t\r\n"
-#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
+#define VARIABLE_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
+#define NAME_CHARACTERS VARIABLE_CHARACTERS ".-"
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 /* ---- what is secret ---- */
@@ -80,15 +81,20 @@ static bool is_secret_by_name(const char *full_name, const char *value, Source s
                 return true;
         if (is_path(value) || streq(name, "PWD") || streq(name, "OLDPWD"))
                 return false;
-        if (ends_with_any(name, WORDS("secret", "token", "pwd")))
+        if (ends_with_any(name, WORDS("secret", "token", "pwd", "signature")) || streq(name, "sig"))
                 return true;
         if (source == SOURCE_OUTPUT)
                 return false;
 
+        /* Whoever knows the URL of a webhook can post to it. */
+        if (strcasestr(name, "hook") && strstr(value, "://"))
+                return true;
+
         /* DH_KEYSTORE_TYPE only describes a secret, but the prompt "Password of the key file" asks for one. */
         if (!strchr(name, ' ') &&
             ends_with_any(name, WORDS("file", "path", "dir", "url", "host", "server", "_port", ".port", "type", "name",
-                                      "alias", "version", "size", "timeout")))
+                                      "alias", "version", "size", "timeout", "owner", "user", "group", "mode", "length",
+                                      "bits", "days", "algorithm", "format", "provider")))
                 return false;
         return contains_any(name, WORDS("pass", "phrase", "secret", "cred", "token", "key", "_pw", "pwd")) ||
                ends_with_any(name, WORDS("auth", "authorization", "pin"));
@@ -122,6 +128,35 @@ static size_t measure_value(const char **value, size_t max) {
         return n;
 }
 
+/* Returns the size of a value without quotes that may consist of several words. A comment or a quote ends it. */
+static size_t measure_phrase(const char *text) {
+        size_t n = 0;
+
+        while (text[n] && !(isblank((unsigned char) text[n]) && text[n + 1] == '#') &&
+               !(strchr("\"'", text[n]) && strchr(BLANKS, text[n + 1])))
+                n++;
+        while (n > 0 && strchr(BLANKS, text[n - 1]))
+                n--;
+        return n;
+}
+
+/* This is for a line such as "cat: password: No such file or directory". */
+static bool is_system_error(const char *text) {
+        for (int error = 1; error <= EHWPOISON; error++)
+                if (starts_with(text, strerror(error)))
+                        return true;
+        return false;
+}
+
+/* Returns whether a word follows a prefix such as "dh2:", "[INFO]" or a time, and so may start a line of a file. */
+static bool follows_log_prefix(const char *line, const char *word) {
+        const char *end = word;
+
+        while (end > line && isblank((unsigned char) end[-1]))
+                end--;
+        return end > line && end < word && strchr(":]>|0123456789", end[-1]);
+}
+
 /* Returns the value that follows the name in NAME=VALUE, in --NAME VALUE, or in the "NAME: VALUE" of YAML and JSON.
  * The last form is common in messages, so it counts only where `may_be_key` is set, or with a quoted name. */
 static const char *find_value(const char *name, size_t size, bool may_be_key) {
@@ -139,6 +174,35 @@ static const char *find_value(const char *name, size_t size, bool may_be_key) {
         return next + 1 + strspn(next + 1, BLANKS);
 }
 
+/* Returns the default in a shell's ${NAME:-DEFAULT} or ${NAME:=DEFAULT} at the start of `text`, or NULL. */
+static const char *find_default(const char *text, size_t *ret_size) {
+        const char *value;
+        unsigned depth = 0;
+        size_t n;
+
+        if (!starts_with(text, "${"))
+                return NULL;
+
+        value = text + 2 + strspn(text + 2, VARIABLE_CHARACTERS);
+        value += *value == ':';
+        if (*value != '-' && *value != '=')
+                return NULL;
+
+        value++;
+        for (n = 0; value[n] && n < PASSWORD_SIZE_MAX && (value[n] != '}' || depth > 0); n++)
+                if (value[n] == '{')
+                        depth++;
+                else if (value[n] == '}')
+                        depth--;
+
+        if (n >= 2 && strchr("\"'", value[0]) && value[n - 1] == value[0]) {
+                *ret_size = n - 2;
+                return value + 1;
+        }
+        *ret_size = n;
+        return value;
+}
+
 static bool is_secret_assignment(const char *key, size_t key_size, const char *text, Source source) {
         size_t size = measure_value(&text, JUDGED_SIZE);
         _cleanup_(free_secretp) char *name = xstrndup(key, key_size), *value = xstrndup(text, size);
@@ -147,14 +211,47 @@ static bool is_secret_assignment(const char *key, size_t key_size, const char *t
         return is_secret_by_name(name, value, is_variable ? SOURCE_SETTING : source);
 }
 
-static void mark_named_values(const char *line, Source source, bool *secret) {
-        const char *first = line + strspn(line, BLANKS "+-#");
+/* What the context shows about each byte of a line, and about its NUL. */
+typedef struct Marks {
+        const char *line;
+        Source source;
+        bool first_words; /* Of a value without quotes, only the first word is marked. */
+        bool *secret;
+        bool *joined; /* A break before this byte would separate a secret from its context. */
+} Marks;
 
-        for (const char *p = line; *p;) {
+static void marks_done(Marks *m) {
+        free(m->secret);
+        free(m->joined);
+}
+
+static void mark(Marks *m, const char *context, const char *secret, size_t size) {
+        if (size == 0)
+                return;
+
+        memset(m->secret + (secret - m->line), true, size);
+        memset(m->joined + (context - m->line) + 1, true, (size_t) (secret - context) + size - 1);
+}
+
+/* Returns whether blanks may be part of a value without quotes, as in YAML, in Java properties and in the output of
+ * env. In a command line, they end the value. */
+static bool may_have_blanks(const Marks *m, const char *name, size_t size, const char *value) {
+        if (m->first_words || strchr("\"'$", *value) || *name == '-')
+                return false;
+        return name[size] != '=' || name == m->line;
+}
+
+static void mark_named_values(Marks *m) {
+        const char *first = m->line + strspn(m->line, BLANKS "+-#");
+
+        for (const char *p = m->line; *p;) {
                 size_t size = strspn(p, NAME_CHARACTERS);
-                const char *value = size > 0 ? find_value(p, size, p <= first || source == SOURCE_SETTING) : NULL;
+                bool is_first = p <= first || m->source == SOURCE_SETTING, is_phrase;
+                const char *value = size > 0 ? find_value(p, size, is_first || follows_log_prefix(m->line, p)) : NULL;
+                bool is_expansion = p - m->line >= 2 && starts_with(p - 2, "${");
 
-                if (!value || !is_secret_assignment(p, size, value, source)) {
+                if (!value || is_expansion || !is_secret_assignment(p, size, value, m->source) ||
+                    (!is_first && is_system_error(value))) {
                         p += size ?: 1;
                         continue;
                 }
@@ -163,16 +260,36 @@ static void mark_named_values(const char *line, Source source, bool *secret) {
                 if (starts_with(value, "Bearer ") || starts_with(value, "Basic "))
                         value = strchr(value, ' ') + 1;
 
+                is_phrase = may_have_blanks(m, p, size, value);
                 size = measure_value(&value, SIZE_MAX);
-                memset(secret + (value - line), true, size);
+                if (is_phrase && measure_phrase(value) > size)
+                        size = measure_phrase(value);
+
+                mark(m, p, value, size);
                 p = value + size;
+        }
+}
+
+static void mark_defaults(Marks *m) {
+        for (const char *p = strstr(m->line, "${"); p; p = strstr(p + 1, "${")) {
+                _cleanup_(free_secretp) char *name = NULL, *copy = NULL;
+                size_t size;
+                const char *value = find_default(p, &size);
+
+                if (!value)
+                        continue;
+
+                name = xstrndup(p + 2, strspn(p + 2, VARIABLE_CHARACTERS));
+                copy = xstrndup(value, size);
+                if (is_secret_by_name(name, copy, SOURCE_SETTING))
+                        mark(m, p, value, size);
         }
 }
 
 /* Marks the password in SCHEME://USER:PASSWORD@HOST, and the token in https://TOKEN@HOST. A setting may also omit the
  * scheme. */
-static void mark_logins(const char *line, Source source, bool *secret) {
-        for (const char *word = line; *word; word += strcspn(word, BLANKS) ?: 1) {
+static void mark_logins(Marks *m) {
+        for (const char *word = m->line; *word; word += strcspn(word, BLANKS) ?: 1) {
                 const char *at = memrchr(word, '@', strcspn(word, BLANKS)), *url, *start, *colon;
 
                 if (!at)
@@ -181,27 +298,48 @@ static void mark_logins(const char *line, Source source, bool *secret) {
                 url = memmem(word, (size_t) (at - word), "://", strlen("://"));
                 start = url ? url + strlen("://") : word;
                 colon = memchr(start, ':', (size_t) (at - start));
-                if (colon && (url || source == SOURCE_SETTING))
+                if (colon && (url || m->source == SOURCE_SETTING))
                         start = colon + 1;
                 else if (!url || memchr(start, '/', (size_t) (at - start)) ||
                          !memmem(word, (size_t) (url - word), "http", 4))
                         continue;
-                memset(secret + (start - line), true, (size_t) (at - start));
+
+                mark(m, word, start, (size_t) (at - start));
+                m->joined[at - m->line] = true;
         }
 }
 
-/* Returns a flag for each byte of the line and its NUL, which is set if the context shows that the byte is secret. */
-static bool *mark_by_context(const char *line, Source source) {
-        size_t size = strlen(line), indent = strspn(line, BLANKS "+-#");
-        bool *secret = xcalloc(size + 1, sizeof(bool));
+/* Marks the password in the "-u USER:PASSWORD" of curl and etcdctl. Other programs take a user ID and a group ID. */
+static void mark_user_options(Marks *m) {
+        for (const char *const *option = WORDS("-u ", "--user ", "--user=", "--proxy-user "); *option; option++)
+                for (const char *p = strstr(m->line, *option); p; p = strstr(p + 1, *option)) {
+                        const char *value = p + strlen(*option), *colon;
+                        size_t size = measure_value(&value, PASSWORD_SIZE_MAX);
 
-        mark_named_values(line, source, secret);
-        mark_logins(line, source, secret);
+                        colon = memchr(value, ':', size);
+                        if (!colon || colon[1] == '/' || strspn(value, "0123456789:") >= size)
+                                continue;
+                        if (p == m->line || strchr(BLANKS "\"'=", p[-1]))
+                                mark(m, p, colon + 1, (size_t) (value + size - colon - 1));
+                }
+}
+
+/* Allocates and sets the flags of `m`. */
+static void mark_by_context(Marks *m) {
+        size_t size = strlen(m->line), indent = strspn(m->line, BLANKS "+-#");
+
+        m->secret = xcalloc(size + 1, sizeof(bool));
+        m->joined = xcalloc(size + 1, sizeof(bool));
+
+        mark_named_values(m);
+        mark_defaults(m);
+        mark_logins(m);
+        mark_user_options(m);
 
         /* A remark such as "the old password was ..." gives no clue which of its words is the secret. */
-        if (source == SOURCE_SETTING && !memchr(secret, true, size) && contains_any(line, WORDS(" passw", " secret")))
-                memset(secret + indent, true, size - indent);
-        return secret;
+        if (m->source == SOURCE_SETTING && !memchr(m->secret, true, size) &&
+            contains_any(m->line, WORDS(" passw", " secret")))
+                mark(m, m->line + indent, m->line + indent, size - indent);
 }
 
 /* ---- the known passwords ---- */
@@ -241,7 +379,7 @@ void secrets_add_package(Secrets *s, const char *path) {
 }
 
 /* Backslashes are dropped, because a shell may remove them. match_password() skips those that remain. */
-static void learn(Secrets *s, const char *value, size_t size) {
+static void learn_text(Secrets *s, const char *value, size_t size) {
         _cleanup_(free_secretp) char *plain = xcalloc(size + 1, 1);
         size_t n = 0;
 
@@ -252,22 +390,46 @@ static void learn(Secrets *s, const char *value, size_t size) {
                 secrets_add(s, plain);
 }
 
-/* Adds the secrets that their context gives away, and returns whether there are any. */
+/* A shell prints the value after expanding it, so the defaults in it are added too. */
+static void learn(Secrets *s, const char *value, size_t size) {
+        _cleanup_(free_secretp) char *copy = xstrndup(value, size);
+
+        learn_text(s, copy, size);
+        for (const char *p = strstr(copy, "${"); p; p = strstr(p + 1, "${")) {
+                size_t default_size;
+                const char *text = find_default(p, &default_size);
+
+                if (text)
+                        learn_text(s, text, default_size);
+        }
+}
+
+static bool add_from_line(Secrets *s, const char *line, Source source, bool first_words) {
+        _cleanup_(marks_done) Marks m = { .line = line, .source = source, .first_words = first_words };
+        bool found = false;
+
+        mark_by_context(&m);
+        for (size_t i = 0, start = 0; line[i]; i++)
+                if (!m.secret[i])
+                        start = i + 1;
+                else if (!m.secret[i + 1]) {
+                        learn(s, line + start, i + 1 - start);
+                        found = true;
+                }
+        return found;
+}
+
+/* Adds the secrets that their context gives away, and returns whether there are any. In "password: one two", the secret
+ * may be the first word or both, so both are added. */
 static bool add_from_text(Secrets *s, const char *text, Source source) {
         _cleanup_(free_secretp) char *copy = xstrdup(text);
         bool found = false;
 
-        for (char *rest = copy, *line; (line = strsep(&rest, "\n"));) {
-                _cleanup_free_ bool *secret = mark_by_context(line, source);
-
-                for (size_t i = 0, start = 0; line[i]; i++)
-                        if (!secret[i])
-                                start = i + 1;
-                        else if (!secret[i + 1]) {
-                                learn(s, line + start, i + 1 - start);
-                                found = true;
-                        }
-        }
+        for (char *rest = copy, *line; (line = strsep(&rest, "\n"));)
+                if (add_from_line(s, line, source, /* first_words= */ true)) {
+                        add_from_line(s, line, source, /* first_words= */ false);
+                        found = true;
+                }
         return found;
 }
 
@@ -410,16 +572,29 @@ static void mark_keys(Secrets *s, const char *line, bool *secret) {
                 s->key_lines--;
 }
 
-char *secrets_mask(Secrets *s, const char *line, size_t size) {
-        _cleanup_free_ bool *secret = NULL;
-        _cleanup_(free_secretp) char *text = xcalloc(size + 1, 1);
-        _cleanup_free_ char *masked = xcalloc(size + 1, strlen(SECRET_MASK));
-        char *out = masked;
+/* Returns the line as a string, in which each NUL has become a space. */
+static char *copy_line(const char *line, size_t size) {
+        char *text = xcalloc(size + 1, 1);
 
         for (size_t i = 0; i < size; i++)
                 text[i] = (char) (line[i] ?: ' ');
+        return text;
+}
 
-        secret = mark_by_context(text, SOURCE_OUTPUT);
+char *secrets_mask(Secrets *s, const char *line, size_t size) {
+        _cleanup_(free_secretp) char *text = copy_line(line, size);
+        _cleanup_free_ char *masked = xcalloc(size + 1, strlen(SECRET_MASK));
+        _cleanup_(marks_done) Marks m = { .line = text, .source = SOURCE_OUTPUT };
+        char *out = masked;
+        bool *secret;
+
+        if (s->secret_parts > 0) {
+                s->secret_parts--;
+                return xstrdup(SECRET_MASK);
+        }
+
+        mark_by_context(&m);
+        secret = m.secret;
         for (size_t i = 0; i < size; i++) {
                 size_t end = find_password_end(s, line, size, i);
 
@@ -436,13 +611,39 @@ char *secrets_mask(Secrets *s, const char *line, size_t size) {
         return TAKE_PTR(masked);
 }
 
-size_t secrets_find_break(const Secrets *s, const char line[static SECRET_LINE_SIZE]) {
+/* Returns the offset nearest to `at` at which the line can be divided, preferably an earlier one. Returns the size of
+ * the line if a secret and its context take all of it. */
+static size_t find_unjoined(const bool joined[static SECRET_LINE_SIZE], size_t at) {
+        for (size_t i = at; i > 0; i--)
+                if (!joined[i])
+                        return i;
+
+        while (at < SECRET_LINE_SIZE && joined[at])
+                at++;
+        return at;
+}
+
+size_t secrets_find_break(Secrets *s, const char line[static SECRET_LINE_SIZE]) {
         const size_t latest = SECRET_LINE_SIZE - 2 * PASSWORD_SIZE_MAX;
+        _cleanup_(free_secretp) char *text = copy_line(line, SECRET_LINE_SIZE);
+        _cleanup_(marks_done) Marks m = { .line = text, .source = SOURCE_OUTPUT };
         size_t at = latest;
 
-        for (size_t i = latest; i > 0; i--)
-                if (find_password_end(s, line, SECRET_LINE_SIZE, i) > at ||
-                    (at == latest && strncmp(line + i, "-----BEGIN", strlen("-----BEGIN")) == 0))
+        mark_by_context(&m);
+        for (size_t i = 0; i <= latest; i++) {
+                size_t end = find_password_end(s, line, SECRET_LINE_SIZE, i);
+
+                if (end > 0)
+                        memset(m.joined + i + 1, true, end - i - 1);
+                if (i > 0 && starts_with(text + i, "-----BEGIN"))
                         at = i;
-        return at;
+        }
+
+        at = find_unjoined(m.joined, at);
+        if (at < SECRET_LINE_SIZE && s->secret_parts == 0)
+                return at;
+
+        /* The secret continues beyond the buffer. The last byte is kept back, so that another part follows this one. */
+        s->secret_parts = 2;
+        return SECRET_LINE_SIZE - 1;
 }

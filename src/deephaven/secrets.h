@@ -17,8 +17,9 @@
 
 typedef struct Secrets {
         char **passwords;
-        unsigned key_lines; /* for how many more lines the text of a private key is expected */
-        bool in_key_text;   /* some of that text has been seen */
+        unsigned key_lines;    /* for how many more lines the text of a private key is expected */
+        bool in_key_text;      /* some of that text has been seen */
+        unsigned secret_parts; /* how many more parts of a long line belong to one secret, and are masked whole */
 } Secrets;
 
 void secrets_done(Secrets *s);
@@ -50,5 +51,6 @@ void secrets_add_cnf(Secrets *s, const ClusterCnf *cnf);
 /* Returns the next line of the output with its secrets masked. A NUL becomes a space. Caller frees. */
 char *secrets_mask(Secrets *s, const char *line, size_t size);
 
-/* Returns where to divide a line that has filled its buffer, so that no secret is cut in two. */
-size_t secrets_find_break(const Secrets *s, const char line[static SECRET_LINE_SIZE]);
+/* Returns where to divide a line that has filled its buffer, so that no secret is cut in two or separated from its name.
+ * Pass both parts to secrets_mask(). */
+size_t secrets_find_break(Secrets *s, const char line[static SECRET_LINE_SIZE]);

@@ -131,8 +131,14 @@ static void test_secrets(void **state) {
 
 static void test_damaged_record_approves_nothing(void **state) {
         static const char *const records[] = {
-                "", "[1]", "{\"\":{}", "{\"\":7}", "{\"a\":{}}", "{\"\":{},\"a\":{\"ROLE_ETCD\":[]}}",
-                "{\"\":{},\"(installed)\":1}", "{\"\":{},\"(generated)\":[]}",
+                "",
+                "[1]",
+                "{\"\":{}",
+                "{\"\":7}",
+                "{\"a\":{}}",
+                "{\"\":{},\"a\":{\"ROLE_ETCD\":[]}}",
+                "{\"\":{},\"(installed)\":1}",
+                "{\"\":{},\"(generated)\":[]}",
         };
         _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(SITE JAVA(21)), *cnf = parse(SITE);
 
@@ -192,7 +198,8 @@ static void test_record_of_2_0_0(void **state) {
                 _cleanup_(cluster_cnf_freep) ClusterCnf *installed = parse(cases[i][0]), *cnf = parse(cases[i][1]);
                 _cleanup_strv_ char **edited = NULL, **reverted = NULL;
 
-                assert_int_equal(cnf_find_unapproved(&(CnfRun){ cnf, installed }, record, key, &edited, &reverted, NULL), 0);
+                assert_int_equal(
+                        cnf_find_unapproved(&(CnfRun){ cnf, installed }, record, key, &edited, &reverted, NULL), 0);
                 assert_true(streq(edited ? *edited : NULL, cases[i][2]));
                 assert_null(reverted);
         }
@@ -252,8 +259,8 @@ int main(void) {
                 cmocka_unit_test(test_installed_file_is_missing),
                 cmocka_unit_test(test_record_of_2_0_0),
                 cmocka_unit_test(test_appended_settings),
-cmocka_unit_test(test_new_value_of_an_installed_appended_setting),
-cmocka_unit_test(test_empty_record_approves_no_deletion),
+                cmocka_unit_test(test_new_value_of_an_installed_appended_setting),
+                cmocka_unit_test(test_empty_record_approves_no_deletion),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

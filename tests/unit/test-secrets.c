@@ -85,6 +85,14 @@ static void test_secret_settings(void **state) {
                 { "DH_ARGS", "-storepass Marker -v", "Marker" },
                 { "DH_ARGS", "-passin pass:Marker", "pass:Marker" },
                 { "DH_HEADER", "Authorization: Bearer Marker", "Marker" },
+                { "DH_DB_PASSWORD", "${DH_DB_PASSWORD:-Marker}", "Marker" },
+                { "DH_DB_PASSWORD", "${FROM_VAULT:=${OTHER-Marker}}", "Marker" },
+                { "DH_ARGS", "-v ${API_TOKEN:-'Mar ker'}", "Mar ker" },
+                { "DH_YAML", "password: Marker in words", "Marker in words" },
+                { "DH_YAML", "password: Marker user: svc", "Marker" },
+                { "DH_CURL_OPTS", "-sf -u svc:Marker", "Marker" },
+                { "DH_ARTIFACT_URL", "https://store.example.com/a.tgz?sv=2&sig=Marker", "Marker" },
+                { "DH_WEBHOOK_URL", "https://hooks.example.com/Marker", "https://hooks.example.com/Marker" },
                 { "DH_NOTE", "the password is Marker", "the password is Marker" },
         };
 
@@ -112,6 +120,10 @@ static void test_ordinary_settings(void **state) {
                 { "DH_TOKEN_URL", "https://auth:8443/token" },
                 { "DH_KDC", "keys.example.com:88" },
                 { "DH_REPOSITORY", "ssh://dh_service@git.example.com/site" },
+                { "DH_KEY_OWNER", "irisadmin" },
+                { "DH_SECRETS_GROUP", "dbmergegrp" },
+                { "DH_JAVA_HOME", "${JAVA_HOME:-/opt/java}" },
+                { "DH_DOCKER_OPTS", "-u 1000:1000" },
                 { "DH_MAIL", "ops@example.com" },
                 { "DH_JAVA_OPTS", "-Xmx4g -Djavax.net.ssl.keyStore=/etc/keystore.p12" },
         };
@@ -135,7 +147,15 @@ static void test_unknown_secrets_in_output(void **state) {
         expect(&s, "+ login --password new --verbose", "+ login --password [masked] --verbose");
         expect(&s, "-  password: new", "-  password: [masked]");
         expect(&s, "{\"token\":\"new\",\"ttl\":5}", "{\"token\":\"[masked]\",\"ttl\":5}");
+        expect(&s, "password: several new words  # of the LDAP user", "password: [masked]  # of the LDAP user");
+        expect(&s, "dh2: bind.password = several new words", "dh2: bind.password = [masked]");
+        expect(&s, "[INFO] password: several new words\r", "[INFO] password: [masked]\r");
+        expect(&s, "DB_PASSWORD=several new words", "DB_PASSWORD=[masked]");
+        expect(&s, ": ${DB_PASSWORD:=new}", ": ${DB_PASSWORD:=[masked]}");
+        expect(&s, "+ curl -u svc:new https://store", "+ curl -u svc:[masked] https://store");
 
+        expect_unchanged(&s, "cat: password: No such file or directory");
+        expect_unchanged(&s, "+ sudo -u irisadmin dh_monit up");
         expect_unchanged(&s, "cat: /etc/client/root/password: No such file or directory");
         expect_unchanged(&s, "dh_service@dh2: Permission denied (publickey,password).");
         expect_unchanged(&s, "sudo: a password is required");
@@ -201,6 +221,29 @@ static void test_password_anywhere_in_a_long_line(void **state) {
         assert_null(strchr(text, '0'));
 }
 
+/* Only the context gives these away. The output contains no other zero. */
+static void test_unknown_password_anywhere_in_a_long_line(void **state) {
+        static const char *const forms[] = { "DB_PASSWORD=n0000w", "--password n0000w", "https://svc:n0000w@proxy",
+                                             "\"token\": \"n00 00w\"" };
+
+        for (size_t i = 0; i < ELEMENTSOF(forms); i++) {
+                _cleanup_free_ char *script =
+                        format("for n in $(seq 6130 6180); do printf \"x%%${n}s%%3000s\\n\" '%s' .; done", forms[i]);
+                _cleanup_free_ char *text = output_of(script);
+
+                assert_non_null(strstr(text, SECRET_MASK));
+                assert_null(strchr(text, '0'));
+        }
+}
+
+static void test_secret_that_is_longer_than_the_buffer(void **state) {
+        _cleanup_free_ char *text = output_of("printf 'before API_TOKEN=%030000d\\nafter\\n' 0");
+
+        assert_null(strchr(text, '0'));
+        assert_true(starts_with(text, "before"));
+        assert_string_equal(strrchr(text, ']'), "]\nafter\n");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_passwords),
@@ -212,6 +255,8 @@ int main(void) {
                 cmocka_unit_test(test_label_without_a_key),
                 cmocka_unit_test(test_password_in_two_reads),
                 cmocka_unit_test(test_password_anywhere_in_a_long_line),
+                cmocka_unit_test(test_unknown_password_anywhere_in_a_long_line),
+                cmocka_unit_test(test_secret_that_is_longer_than_the_buffer),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

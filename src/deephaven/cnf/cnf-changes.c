@@ -300,7 +300,8 @@ static void add_generated_edits(const ClusterCnf *before, const ClusterCnf *afte
 }
 
 CnfChanges cnf_changes_between(const ClusterCnf *before, const ClusterCnf *after) {
-        _cleanup_json_ json_t *old = cnf_settings_list(before, after, NULL), *new = cnf_settings_list(after, before, NULL);
+        _cleanup_json_ json_t *old = cnf_settings_list(before, after, NULL),
+                              *new = cnf_settings_list(after, before, NULL);
 
         add_generated_edits(before, after, old, new);
         return cnf_settings_compare(old, new);

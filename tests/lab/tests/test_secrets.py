@@ -21,6 +21,12 @@ SETTINGS = """DH_LDAP_BINDPW=Marker-name
 DH_KEYSTORE_PASSWORD=/Marker-slash
 DH_PROXY_URL="https://svc:Marker-url@proxy.example.com:3128"
 DH_JAVA_OPTS="-Djavax.net.ssl.keyStore=/etc/site.p12 -Djavax.net.ssl.keyStorePassword=Marker-option"
+DH_DB_PASSWORD="${DH_DB_PASSWORD:-Marker-default}"
+DH_ALERT_WEBHOOK="https://hooks.example.com/services/Marker-hook"
+DH_ARTIFACT_URL="https://store.example.com/plugins.tgz?sv=2&sig=Marker-signature"
+DH_CURL_OPTS="-u svc:Marker-curl"
+DH_KEY_OWNER=irisadmin
+DH_UNMARKED=Unmarked-value
 #DH_KEYSTORE_PASSWORD=Marker-comment
 """
 CONF = """[scripts]
@@ -35,8 +41,12 @@ TALK = f"""#!/bin/bash
 set -x
 $sudo cat {CLIENTS}/root/password /etc/etcd/dh/latest/ssl/peer.key /etc/dhetcd/keystore
 $sudo grep -h Marker {INSTALLED} /etc/dhetcd/dhetcd.conf.d/95-secrets.conf "$@"
-$sudo grep -ho '/*Marker-[a-z]*' {INSTALLED} /etc/dhetcd/dhetcd.conf.d/95-secrets.conf "$@"
+$sudo grep -ho '/*Marker-[a-z]*' {INSTALLED} /etc/dhetcd/dhetcd.conf.d/95-secrets.conf "$@" | grep -v hook
 env | grep Marker
+set +x
+echo 'password: in several Marker-words'
+printf 'a%6150s%3000s\\n' TOKEN=Marker-divided .
+echo 'The keys belong to irisadmin'
 """
 
 # A stranger reads the properties of the transient units while they exist.
@@ -97,7 +107,7 @@ class Markers(SiteCase):
         self.listen()
         cnf_hash = self.sh("dh1", f"sha256sum {CNF}").split()[0]
         key = self.lab.read("dh1", "/etc/etcd/dh/latest/ssl/peer.key").splitlines()[1]
-        others = [cnf_hash, key, self.lab.read("dh1", f"{CLIENTS}/root/password").strip()]
+        others = [cnf_hash, key, "Unmarked-value", "divided", self.lab.read("dh1", f"{CLIENTS}/root/password").strip()]
 
         self.typed("touch /run/fail")
         terminal = self.said("install", AT, expect=REFUSED)
@@ -121,7 +131,7 @@ class Markers(SiteCase):
         self.assertIn("# root password: [masked]", outputs[f"show {succeeded}"])
         self.assertIn("dhetcd-worker", outputs["units"])
         for text in ("https://svc:[masked]@proxy.example.com:3128", "-Djavax.net.ssl.keyStore=/etc/site.p12",
-                     "ROLE_ETCD of node dh2: (not set) -> true"):
+                     "ROLE_ETCD of node dh2: (not set) -> true", "DH_UNMARKED is added", "belong to irisadmin"):
             self.assertIn(text, outputs["journal of dh1"])
 
 
