@@ -45,8 +45,9 @@ because a host makes no backup, and sends no notification, if another has just m
 . *save* and *prove* create and verify the backup. If that fails, no verified backup is deleted.
 . *copy* sends it to as many other members as *Copies=* specifies. A host that is off or short of space is skipped
   with a warning.
-. *check* has each member compare all its backups with their checksums. A damaged copy does not count as
-  verified until it passes again, and that of a nightly backup is replaced from another member.
+. *check* has each member compare all its backups with their checksums. A copy that differs, or lacks one of its
+  files, is damaged. It does not count as verified until it passes again, and that of a nightly backup is replaced from
+  another member. To get rid of a backup, delete its whole directory.
 . *prune* deletes the expired nightly backups on the members that were checked.
 
 If the number of keys has dropped by half since the previous night, the earlier backup is _held_ until you delete

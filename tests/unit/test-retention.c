@@ -108,7 +108,8 @@ static void test_which_copy_is_replaced(void **state) {
 
 static void store_night(const char *state_dir, const char *job, unsigned day) {
         _cleanup_free_ char *folder = format("%s/backups/%s", state_dir, job),
-                            *data = format("%s/etcd.snapshot", folder);
+                            *data = format("%s/etcd.snapshot", folder),
+                            *configuration = format("%s/configuration.tar", folder);
         const BackupDescription d = {
                 .job = job,
                 .reason = BACKUP_NIGHTLY,
@@ -122,6 +123,7 @@ static void store_night(const char *state_dir, const char *job, unsigned day) {
 
         assert_return_code(mkdir_durable(folder, 0700), 0);
         assert_return_code(write_file_durable(data, "a", 1, 0600, (uid_t) -1, (gid_t) -1), 0);
+        assert_return_code(write_file_durable(configuration, "b", 1, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_return_code(utimensat(AT_FDCWD, data, (struct timespec[]){ saved, saved }, 0), errno);
         assert_return_code(backup_store_describe(data, &d, NULL), 0);
 }
@@ -157,11 +159,39 @@ static void test_any_damage_to_a_description(void **state) {
         assert_return_code(remove_tree(dir), 0);
 }
 
+static void test_missing_file_is_damage(void **state) {
+        static const char *const files[] = { "etcd.snapshot", "configuration.tar", "description.json" };
+
+        for (size_t i = 0; i < ELEMENTSOF(files); i++) {
+                _cleanup_(pool_freep) Pool *pool = NULL;
+                char dir[] = "/tmp/test-retention-XXXXXX";
+                _cleanup_free_ char *path = NULL;
+                StoredBackup good, copy;
+
+                assert_non_null(mkdtemp(dir));
+                store_night(dir, "0000000a", 5);
+                assert_int_equal(backup_store_find(&(BackupStore){ dir }, "0000000a", &pool, &good), 0);
+                assert_false(good.about.damaged);
+
+                path = backup_path_beside(good.path, files[i]);
+                assert_return_code(unlink(path), errno);
+                assert_int_equal(backup_store_find(&(BackupStore){ dir }, "0000000a", &pool, &copy), 0);
+                assert_true(copy.about.damaged && !copy.about.verified);
+                assert_int_equal(copy.about.usec, good.about.usec);
+                assert_true(backup_can_replace(&good, &copy));
+
+                assert_int_equal(backup_store_remove(&copy, NULL), 0);
+                assert_int_equal(backup_store_find(&(BackupStore){ dir }, "0000000a", &pool, &copy), -ENOENT);
+                assert_return_code(remove_tree(dir), 0);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_days_and_weeks),         cmocka_unit_test(test_what_is_never_displaced),
                 cmocka_unit_test(test_dates_in_the_future),    cmocka_unit_test(test_damage_shortens_no_life),
                 cmocka_unit_test(test_which_copy_is_replaced), cmocka_unit_test(test_any_damage_to_a_description),
+                cmocka_unit_test(test_missing_file_is_damage),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -98,28 +98,50 @@ static int read_description(const char *snapshot, Pool **pool, BackupDescription
         return record_read(backup_description_type(), json, pool, ret, NULL);
 }
 
+static bool has_file_beside(const char *snapshot, const char *name) {
+        _cleanup_free_ char *path = backup_path_beside(snapshot, name);
+
+        return path_exists(path) > 0;
+}
+
+/* Only the backups of dhetcd 1.1 and earlier have no description, and none of those is in this directory. */
+static bool needs_description(const BackupStore *s, const char *snapshot) {
+        _cleanup_free_ char *backups = format("%s/backups", s->state_dir);
+
+        return path_is_below(snapshot, backups);
+}
+
+/* A backup is "ready" only if its configuration was there when it was verified. */
+static bool is_damaged(const StoredBackup *b, const struct stat *st) {
+        if (!st || b->about.damaged || b->about.bytes != (uint64_t) st->st_size)
+                return true;
+        return (b->about.ready && !b->has_configuration) || has_file_beside(b->path, DAMAGED);
+}
+
+/* `st` describes the snapshot, and is NULL if that is missing. */
 static void read_backup(const BackupStore *s, const char *job, const char *snapshot, const struct stat *st, Pool **pool,
                         StoredBackup *ret) {
-        _cleanup_free_ char *configuration = backup_path_beside(snapshot, BACKUP_CONFIGURATION),
-                            *mark = backup_path_beside(snapshot, DAMAGED);
-        uint64_t stored = (uint64_t) st->st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st->st_mtim.tv_nsec / 1000;
         uint64_t now = now_real();
         int r;
 
-        *ret = (StoredBackup){ .path = pool_strdup(pool, snapshot),
-                               .age_usec = now > stored ? now - stored : stored - now,
-                               .mtime_usec = stored };
+        *ret = (StoredBackup){ .path = pool_strdup(pool, snapshot) };
+        if (st)
+                ret->mtime_usec = (uint64_t) st->st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st->st_mtim.tv_nsec / 1000;
+
         r = read_description(snapshot, pool, &ret->about);
         if (r < 0 || !streq(ret->about.job, job)) {
                 ret->about = describe_by_job(s, job, pool);
-                ret->about.damaged |= r != -ENOENT;
-                ret->about.usec = stored;
-                ret->about.bytes = (uint64_t) st->st_size;
+                ret->about.damaged |= r != -ENOENT || needs_description(s, snapshot);
+                ret->about.usec = ret->mtime_usec;
+                ret->about.bytes = st ? (uint64_t) st->st_size : 0;
         }
 
-        ret->has_configuration = path_exists(configuration) > 0;
+        if (!st)
+                ret->mtime_usec = ret->about.usec;
+        ret->age_usec = now > ret->mtime_usec ? now - ret->mtime_usec : ret->mtime_usec - now;
+        ret->has_configuration = has_file_beside(snapshot, BACKUP_CONFIGURATION);
         ret->was_verified = ret->about.verified || ret->about.ready;
-        if (ret->about.damaged || ret->about.bytes != (uint64_t) st->st_size || path_exists(mark) > 0) {
+        if (is_damaged(ret, st)) {
                 ret->about.damaged = true;
                 ret->about.verified = false;
         }
@@ -129,12 +151,15 @@ static int find_at(const BackupStore *s, const char *job, const char *snapshot, 
                    StoredBackup *ret) {
         _cleanup_free_ char *folder = xstrdup(snapshot);
         struct stat st;
+        bool has_data = lstat(snapshot, &st) >= 0 && S_ISREG(st.st_mode);
 
-        if (lstat(snapshot, &st) < 0 || !S_ISREG(st.st_mode))
+        /* The other files are written after the snapshot, so they show that it has existed. */
+        if (!has_data && !has_file_beside(snapshot, DESCRIPTION) && !has_file_beside(snapshot, BACKUP_CONFIGURATION))
                 return -ENOENT;
         if (outside && root_owned_check(dirname(folder), NULL) < 0)
                 return -ENOENT;
-        read_backup(s, job, snapshot, &st, pool, ret);
+
+        read_backup(s, job, snapshot, has_data ? &st : NULL, pool, ret);
         return 0;
 }
 

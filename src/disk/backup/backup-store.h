@@ -25,7 +25,8 @@ typedef struct BackupStore {
 /* The directory for nightly backups, copies and temporary files. */
 #define BACKUP_HOME(config) ((config)->backup_directory ?: BACKUPS_DIR)
 
-/* A folder that an account other than root could have made or changed is no backup. Finding returns -ENOENT. */
+/* A folder that an account other than root could have made or changed is no backup. Finding returns -ENOENT.
+ * A backup that has lost one of its files is found, and counts as damaged. */
 void backup_store_list(const BackupStore *s, StoredBackups *ret);
 int backup_store_find(const BackupStore *s, const char *job, Pool **pool, StoredBackup *ret) _must_check_;
 bool backup_store_is_last_verified(const BackupStore *s, const char *job);
