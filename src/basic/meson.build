@@ -20,6 +20,7 @@ basic_sources = files(
   'pool.c',
   'problem.c',
   'process.c',
+  'proxy.c',
   'record-array.c',
   'record.c',
   'remote-error.c',

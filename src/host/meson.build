@@ -25,6 +25,7 @@ host_sources = files(
   'stage.c',
   'stop-calls.c',
   'unit-files.c',
+  'unit-proxy.c',
   'certificates/key-pair.c',
   'certificates/renew-prepare.c',
   'certificates/renew-retire.c',

@@ -139,6 +139,7 @@ typedef struct SurveyRequest {
         const char *etcd_user;   /* who tries the peers by TLS; the method takes it from etcd's unit. NULL: etcd */
         const char *etcd_group;
         char *const *etcd_groups;
+        unsigned etcd_pid; /* the main process of that unit, or 0 */
         const char *syncs; /* the folder of etcd's WAL or data, which need not exist yet */
         bool package, cnf;
         bool after_undo; /* the client folders are tried as the undo of the job would leave them */

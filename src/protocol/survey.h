@@ -103,6 +103,7 @@ typedef struct SurveyAnswer {
         ClientResult *clients;
         size_t n_clients;
         bool listened;
+        const char *proxy_exempt; /* The running etcd has HTTPS_PROXY, and this NO_PROXY; NULL: not, or unknown. */
         struct {
                 const char *version, *error;
                 bool no_program, no_account; /* each is known not to exist */

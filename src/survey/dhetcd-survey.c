@@ -158,6 +158,17 @@ static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answe
                            request);
 }
 
+static int start_proxy(Tasks *tasks, const SurveyRequest *request) {
+        ServiceAccount etcd;
+
+        if (request->etcd_pid == 0 || service_account_find(request->etcd_user ?: "etcd", request->etcd_group,
+                                                           request->etcd_groups, &etcd, NULL) < 0)
+                return 0;
+
+        return tasks_start(tasks, "etcd's environment", (Account){ etcd.uid, etcd.gid, &etcd }, survey_etcd_proxy,
+                           request);
+}
+
 static int start_reading(Tasks *tasks, const char *path, TaskFunction run, json_t *answer) {
         Account owner;
         int r;
@@ -181,6 +192,10 @@ static int start_all(Tasks *tasks, const SurveyRequest *request, json_t *answer)
         }
 
         r = start_peers(tasks, request, answer);
+        if (r < 0)
+                return r;
+
+        r = start_proxy(tasks, request);
         if (r < 0)
                 return r;
 

@@ -4,7 +4,7 @@
 survey_needs = [etcd, deephaven, dependency('threads')]
 survey = declare_dependency(
   link_with : static_library('survey',
-    'client-folder.c', 'survey-clients.c', 'survey-files.c', 'survey-peers.c', 'task.c',
+    'client-folder.c', 'survey-clients.c', 'survey-files.c', 'survey-peers.c', 'survey-proxy.c', 'task.c',
     'login-turn.c', 'private-network.c', 'trial-etcd.c', 'trial-root.c',
     include_directories : src_inc,
     dependencies : survey_needs),

@@ -14,5 +14,6 @@ int survey_peers_by_tcp(const SurveyRequest *request, SurveyAnswer *answer, Erro
 int survey_listen(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) _must_check_;
 
 int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) _must_check_;
+int survey_etcd_proxy(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) _must_check_;
 int survey_package(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) _must_check_;
 int survey_cnf(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) _must_check_;

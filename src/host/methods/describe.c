@@ -15,7 +15,6 @@
 #include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/digest.h"
-#include "basic/env-file.h"
 #include "basic/firewall.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -47,6 +46,7 @@
 #include "host/member-ready.h"
 #include "host/plain-start.h"
 #include "host/settings.h"
+#include "host/unit-proxy.h"
 #include "systemd/stopped-member.h"
 #include "systemd/system-versions.h"
 #include "systemd/unit-dependents.h"
@@ -349,112 +349,6 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
         add_obstacles(facts, c, unit);
         facts->data_directories = pool_take_json(&facts->pool, data_directories());
         facts->data_parent_free_bytes = free_bytes(DH_ETCD_DATA_PARENT);
-}
-
-/* ---- a proxy ---- */
-
-/* etcd, being written in Go, sends what it says to other members to the proxy that HTTPS_PROXY names, unless NO_PROXY
- * names the member. */
-
-#define UNIT_FILE "/etc/systemd/system/" DH_ETCD_UNIT
-#define DROP_INS UNIT_FILE ".d"
-#define FILE_SIZE_MAX 65536U
-
-typedef struct Proxy {
-        bool set;
-        char *exempt;
-} Proxy;
-
-/* A later assignment counts. */
-static void assign_variable(Proxy *p, const char *name, const char *value) {
-        if (strcasecmp(name, "https_proxy") == 0)
-                p->set = *value != '\0';
-        if (strcasecmp(name, "no_proxy") == 0) {
-                free(p->exempt);
-                p->exempt = xstrdup(value);
-        }
-}
-
-static void assign(Proxy *p, const char *assignment) {
-        size_t n = strcspn(assignment, "=");
-        _cleanup_free_ char *name = xstrndup(assignment, n);
-
-        if (assignment[n] == '=')
-                assign_variable(p, name, assignment + n + 1);
-}
-
-/* They may stand around an assignment, or around its value. */
-static void drop_quotes(char *s) {
-        char *to = s;
-
-        for (; *s; s++)
-                if (*s != '"' && *s != '\'')
-                        *to++ = *s;
-        *to = '\0';
-}
-
-static void assign_from_environment_file(Proxy *p, const char *path) {
-        _cleanup_free_ char *text = NULL;
-
-        if (read_file(path + (*path == '-'), FILE_SIZE_MAX, true, &text, NULL) < 0)
-                return;
-
-        for (EnvLine line = {}; env_file_next(text, &line);)
-                if (line.value)
-                        assign_variable(p, line.name, line.value);
-}
-
-/* Reads a unit file or a drop-in. For a loaded unit, systemd has already reported Environment=. */
-static void assign_from_file(Proxy *p, const char *path, bool loaded) {
-        static const char variables[] = "Environment=", file[] = "EnvironmentFile=";
-        _cleanup_free_ char *text = NULL;
-        char *lines = NULL;
-
-        if (read_file(path, FILE_SIZE_MAX, true, &text, NULL) < 0)
-                return;
-        for (char *line = strtok_r(text, "\n", &lines); line; line = strtok_r(NULL, "\n", &lines)) {
-                char *words = NULL;
-
-                line += strspn(line, " \t");
-                if (strncmp(line, file, strlen(file)) == 0)
-                        assign_from_environment_file(p, line + strlen(file));
-                if (loaded || strncmp(line, variables, strlen(variables)) != 0)
-                        continue;
-                line += strlen(variables);
-                drop_quotes(line);
-                for (char *word = strtok_r(line, " \t", &words); word; word = strtok_r(NULL, " \t", &words))
-                        assign(p, word);
-        }
-}
-
-/* systemd reads drop-ins only once there is a unit file, which a new host gets later. */
-static void assign_from_drop_ins(Proxy *p, bool loaded) {
-        _cleanup_(closedirp) DIR *d = opendir(DROP_INS);
-        struct dirent *e;
-
-        while (d && (e = readdir(d))) {
-                _cleanup_free_ char *path = format("%s/%s", DROP_INS, e->d_name);
-                const char *dot = strrchr(e->d_name, '.');
-
-                if (streq(dot, ".conf"))
-                        assign_from_file(p, path, loaded);
-        }
-}
-
-/* Not which proxy it is: its URL may hold a password. */
-static void add_proxy(HostFacts *facts, const UnitState *unit) {
-        Proxy p = {};
-
-        /* What systemd sets for all services, it has set for this one. */
-        STRV_FOREACH (e, environ)
-                assign(&p, *e);
-        STRV_FOREACH (e, unit->environment)
-                assign(&p, *e);
-        assign_from_file(&p, UNIT_FILE, streq(unit->load_state, "loaded"));
-        assign_from_drop_ins(&p, streq(unit->load_state, "loaded"));
-        if (p.set)
-                facts->proxy.exempt = pool_text(&facts->pool, p.exempt ?: "");
-        free(p.exempt);
 }
 
 /* ---- ourselves ---- */
@@ -786,7 +680,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
                 ret->unit.dependents = pool_texts(&ret->pool, dependents);
         ret->unit.blocked = path_exists(START_BLOCK_PATH) > 0;
-        add_proxy(ret, &unit);
+        unit_proxy_add_facts(c->bus, &unit, ret);
         next_boot_add_facts(c->bus, ret);
         ret->firewall = find_firewall(c->bus);
         ret->package_digest = package_digest(&ret->pool);

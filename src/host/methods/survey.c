@@ -68,6 +68,7 @@ static int make_input(const Call *c, const Stage *kept, char **ret, Error **rete
         request.etcd_user = unit_user(&unit);
         request.etcd_group = unit.group;
         request.etcd_groups = unit.groups;
+        request.etcd_pid = unit.main_pid;
         json = survey_request_write(&request);
         return json_encode(json, JSON_COMPACT, ret, reterr);
 }

@@ -279,25 +279,46 @@ static bool is_exempt(const char *exempt, const char *address) {
         return false;
 }
 
+/* Returns a node to which the host would connect through the proxy, or NULL. `exempt` is NULL without a proxy. */
+static const ViewHost *find_proxied(const View *v, const ViewHost *h, const char *exempt) {
+        FOREACH_VIEW_HOST (other, v)
+                if (exempt && other != h && is_node(other) && !is_exempt(exempt, other->address))
+                        return other;
+        return NULL;
+}
+
+static Advice *advise_restart_for_proxy(const ViewHost *h) {
+        if (!streq(h->facts.unit.active_state, "active"))
+                return NULL;
+        return advise_text("Then restart etcd, which reads these variables only when it starts");
+}
+
 void check_proxy(Examiner *e, const ViewHost *h) {
-        if (!is_node(h) || !h->facts.proxy.exempt)
+        const ViewHost *configured = find_proxied(e->view, h, h->facts.proxy.exempt);
+        const ViewHost *running = find_proxied(e->view, h, h->survey.proxy_exempt);
+
+        if (!is_node(h))
                 return;
 
-        FOREACH_VIEW_HOST (other, e->view) {
-                if (other == h || !is_node(other) || is_exempt(h->facts.proxy.exempt, other->address))
-                        continue;
-
+        if (configured)
+                finding_add(e, h->address, NULL,
+                            "HTTPS_PROXY is set for %s, and NO_PROXY does not name %s, so etcd would connect to that "
+                            "member through the proxy",
+                            DH_ETCD_UNIT, configured->address,
+                            advise_text("Add all members' addresses to NO_PROXY, in the unit or in "
+                                        "/etc/systemd/system.conf, and have systemd read the change"),
+                            advise_on(h->address, "To find where the proxy is set, run",
+                                      "systemctl show-environment; systemctl cat %s", DH_ETCD_UNIT),
+                            advise_restart_for_proxy(h));
+        else if (running)
                 finding_add(
                         e, h->address, NULL,
-                        "HTTPS_PROXY is set for %s, and NO_PROXY does not name %s, so etcd would connect to that "
-                        "member through the proxy",
-                        DH_ETCD_UNIT, other->address,
-                        advise_text(
-                                "Add all members' addresses to NO_PROXY, in the unit or in /etc/systemd/system.conf"),
-                        advise_on(h->address, "To find where the proxy is set, run",
-                                  "systemctl show-environment; systemctl cat %s", DH_ETCD_UNIT));
-                return;
-        }
+                        "etcd was started with HTTPS_PROXY and a NO_PROXY that does not name %s, so until its next "
+                        "restart it would connect to that member through the proxy",
+                        running->address,
+                        advise_on(h->address,
+                                  "Restart one member at a time; in a cluster of one or two, that pauses writes. Run",
+                                  "systemctl restart %s", DH_ETCD_UNIT));
 }
 
 /* ---- a new node ---- */

@@ -538,7 +538,11 @@ class NewHost(HostCase):
         self.set_proxy(proxy)
         said = self.refuse_plan("HTTPS_PROXY is set", f"NO_PROXY does not name {address(1)}")
         self.assertNotIn("secret", said)
+
+        self.sh("dh1", "systemctl restart dh-etcd")
         self.set_proxy(proxy, "NO_PROXY=localhost,10.128.0.0/16")
+        self.assertNotIn("secret", self.refuse_plan("etcd was started with HTTPS_PROXY", "systemctl restart dh-etcd"))
+        self.sh("dh1", "systemctl restart dh-etcd")
         self.add_and_check()
 
 
