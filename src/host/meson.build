@@ -12,6 +12,7 @@ host_sources = files(
   'etc-frame.c',
   'etcd-account.c',
   'etcd-binary.c',
+  'free-space.c',
   'member-ready.c',
   'member.c',
   'method.c',

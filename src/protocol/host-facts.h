@@ -109,9 +109,10 @@ typedef struct HostFacts {
         const char *system; /* see system_versions() */
         int64_t time_usec;  /* its clock; CLOCK_REALTIME */
         char *const *addresses;
-        const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
-        char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT" */
-        char *const *obstacles;  /* why a job could not change this host's files */
+        const json_t *listening;     /* [int]: of etcd's two ports, those that something listens on */
+        char *const *listeners;      /* every TCP listener, as "https://ADDRESS:PORT" */
+        char *const *obstacles;      /* why a job could not change this host's files */
+        char *const *without_inodes; /* one directory that jobs write on each file system that has run out of them */
         int64_t state_free_bytes;
         int64_t run_free_bytes; /* of /run/systemd; -1 if it is unknown */
         struct {                /* where [backup] Directory= is set; else NULL */

@@ -64,6 +64,7 @@ DEFINE_RECORD(SurveyAnswer, survey_answer,
         FIELD_LIST(peers, peer_result),
         FIELD_LIST(clients, client_result),
         FIELD(listened, .key = "listen", .empty = EMPTY_OMIT),
+        FIELD(taken_port, .empty = EMPTY_OMIT),
         FIELD(proxy_exempt),
         FIELD(etcd.version),
         FIELD(etcd.error),
@@ -77,7 +78,8 @@ DEFINE_RECORD(SurveyAnswer, survey_answer,
         FIELD(syncs.path),
         FIELD(syncs.usec, .empty = EMPTY_OMIT),
         FIELD(syncs.count, .empty = EMPTY_OMIT),
-        FIELD(syncs.error));
+        FIELD(syncs.error),
+        FIELD(syncs.unwritable, .empty = EMPTY_OMIT));
 
 void survey_answer_limit(SurveyAnswer *answer) {
         if (answer->n_peers > SURVEY_PEERS_MAX)

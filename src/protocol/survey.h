@@ -103,6 +103,7 @@ typedef struct SurveyAnswer {
         ClientResult *clients;
         size_t n_clients;
         bool listened;
+        unsigned taken_port;      /* The listener could not bind it, and no other listener is the reason; 0: none. */
         const char *proxy_exempt; /* The running etcd has HTTPS_PROXY, and this NO_PROXY; NULL: not, or unknown. */
         struct {
                 const char *version, *error;
@@ -121,6 +122,7 @@ typedef struct SurveyAnswer {
                 uint64_t usec;    /* their median; 0: not asked for, or `error` */
                 unsigned count;
                 const char *error;
+                bool unwritable; /* with `error`: the file system has rejected a write, as it would one of etcd's */
         } syncs;
 } SurveyAnswer;
 DECLARE_RECORD(SurveyAnswer, survey_answer);

@@ -13,6 +13,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/tcp-table.h"
 #include "basic/threads.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "etcd/etcd-client.h"
@@ -309,6 +310,35 @@ static int listen_on(const char *address, uint16_t port) {
         return TAKE_FD(fd);
 }
 
+typedef struct PortUse {
+        uint16_t port;
+        bool may_pass;
+} PortUse;
+
+/* The listener of another survey ends within seconds, and so does a connection that is being closed. */
+static void note_port_use(const TcpEntry *entry, void *userdata) {
+        PortUse *use = userdata;
+
+        if (entry->local_port == use->port && entry->state != TCP_ESTABLISHED && entry->state != TCP_CLOSE_WAIT)
+                use->may_pass = true;
+}
+
+/* Like listen_on(), but reports a port that etcd could not bind either, such as the source port of a connection. */
+static int listen_or_report(const char *address, uint16_t port, SurveyAnswer *answer) {
+        PortUse use = { .port = port };
+        int fd;
+
+        fd = listen_on(address, port);
+        if (fd != -EADDRINUSE || tcp_table_walk(note_port_use, &use) < 0 || use.may_pass)
+                return fd;
+
+        /* The port may have been released before the table was read. */
+        fd = listen_on(address, port);
+        if (fd == -EADDRINUSE)
+                answer->taken_port = port;
+        return fd;
+}
+
 /* Returns whether the connection has ended. */
 static bool drain(int fd) {
         char buffer[PADDING_SIZE];
@@ -320,8 +350,8 @@ static bool drain(int fd) {
 /* Connections that are still open at the end are closed with the process. */
 int survey_listen(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         const char *address = request->listen->address;
-        _cleanup_close_ int peer = listen_on(address, DH_ETCD_PEER_PORT),
-                            client = listen_on(address, DH_ETCD_CLIENT_PORT);
+        _cleanup_close_ int peer = listen_or_report(address, DH_ETCD_PEER_PORT, answer),
+                            client = listen_or_report(address, DH_ETCD_CLIENT_PORT, answer);
         struct pollfd fds[2 + CONNECTIONS_MAX] = { { peer, POLLIN }, { client, POLLIN } };
         int expected = request->listen->connections;
         uint64_t deadline = now_boot() + SURVEY_LISTEN_USEC;

@@ -8,7 +8,6 @@
 #include <fnmatch.h>
 #include <limits.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <systemd/sd-id128.h>
 #include <time.h>
 
@@ -43,6 +42,7 @@
 #include "host/clients/client-folder.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
+#include "host/free-space.h"
 #include "host/member-ready.h"
 #include "host/plain-start.h"
 #include "host/settings.h"
@@ -71,21 +71,6 @@ static void add_identity(HostFacts *facts) {
         if (sd_id128_get_boot(&id) >= 0)
                 facts->boot_id = pool_text(&facts->pool, sd_id128_to_string(id, text));
         facts->time_usec = (int64_t) now_real();
-}
-
-/* Returns the free space of the file system that the path is on, or would be; -1 if that cannot be found out. */
-static int64_t free_bytes(const char *path) {
-        _cleanup_free_ char *at = xstrdup(path);
-        struct statvfs s;
-        char *slash;
-
-        while (statvfs(at, &s) < 0) {
-                slash = strrchr(at, '/');
-                if (errno != ENOENT || !slash || streq(at, "/"))
-                        return -1;
-                slash[slash == at] = '\0';
-        }
-        return (int64_t) s.f_bavail * (int64_t) s.f_frsize;
 }
 
 /* ---- the vendor's files ---- */
@@ -687,6 +672,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         listeners_add_facts(ret);
         add_lock(ret);
         add_backup_directory(ret);
+        free_space_add_inodes(ret);
         add_history(ret);
         return 0;
 }

@@ -109,6 +109,9 @@ static void add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer
                 r = data_syncs_finish(syncs, &part.syncs.usec, &part.syncs.count, why);
         if (r < 0)
                 part.syncs.error = pool_text(&part.pool, error_text(*why, r));
+
+        /* Other errors, such as a read-only file system, may be due to the sandbox of this process. */
+        part.syncs.unwritable = r == -ENOSPC || r == -EDQUOT || r == -EIO || r == -EUCLEAN;
         part.syncs.path = pool_text(&part.pool, syncs->path);
 
         json = survey_answer_write(&part);

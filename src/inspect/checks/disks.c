@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether a new node's disk would slow the cluster. Every write waits for the syncs of a majority of the voters. */
+/* Whether a disk accepts new files, and whether that of a new node would slow the cluster. Every write waits for the
+ * syncs of a majority of the voters. */
 
 #include <inttypes.h>
 
@@ -85,8 +86,34 @@ void check_disk_slow(Examiner *e, const ViewHost *h) {
                                  "and writes that need this node's vote wait for its disk");
 }
 
-/* Another check reports a data directory that cannot be used. */
+/* A job writes little on a host that leaves, and such a host must not prevent its own replacement. */
+static bool job_writes_on(const ViewHost *h) {
+        return h->role != ROLE_LEAVING && h->role != ROLE_LEFT;
+}
+
+void check_disk_unwritable(Examiner *e, const ViewHost *h) {
+        const char *path = h->survey.syncs.path;
+
+        if (!job_writes_on(h))
+                return;
+
+        STRV_FOREACH (full, h->facts.without_inodes)
+                finding_command(
+                        finding_add(e, h->address, *full, "the file system of %s has run out of inodes", SHORT(*full)),
+                        h->address, "df -i %s", SHELL_PATH(*full, "/"),
+                        advise_text("delete files there, however small they are"));
+
+        if (h->survey.syncs.unwritable && strv_length(h->facts.without_inodes) == 0)
+                finding_command(
+                        finding_add(e, h->address, NULL, "etcd could not write its data: %s",
+                                    h->survey.syncs.error ?: "a test write has failed"),
+                        h->address, "df -h %s", SHELL_PATH(path, DH_ETCD_DATA_PARENT),
+                        advise_text("if there is room, check the quotas, and the kernel's log for disk errors"));
+}
+
+/* Other checks report a data directory that cannot be used or written. */
 void check_disk_unknown(Examiner *e, const ViewHost *h) {
-        if (h->role == ROLE_JOINING && h->survey.syncs.error && !h->facts.data_directory.refused)
+        if (h->role == ROLE_JOINING && h->survey.syncs.error && !h->survey.syncs.unwritable &&
+            !h->facts.data_directory.refused)
                 add_unchecked(e, h->address, "the speed of its disk", PLAIN(h->survey.syncs.error));
 }

@@ -426,6 +426,16 @@ void check_port_in_use(Examiner *e, const ViewHost *h) {
 
         if (host_facts_listens(&h->facts, port))
                 finding_add(e, h->address, NULL, "port %u is already in use", port, advise_on_port(h, port));
+        else if (h->survey.taken_port != 0)
+                finding_add(
+                        e, h->address, NULL,
+                        "port %u is already in use by a socket that does not listen, such as an outgoing connection",
+                        h->survey.taken_port,
+                        advise_on(h->address, "To find the process, run", "ss -aptn 'sport = :%u'",
+                                  h->survey.taken_port),
+                        advise_text("Close that connection, and add ports %u and %u to the sysctl "
+                                    "net.ipv4.ip_local_reserved_ports",
+                                    DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT));
         else
                 check_copied_listeners(e, h);
 }

@@ -38,7 +38,7 @@ MemberCheck check_config_unusable, check_peer_url, check_config_list, check_conf
         check_settings_unknown;
 
 /* disks.c */
-HostCheck check_disk_too_slow, check_disk_slow, check_disk_unknown;
+HostCheck check_disk_too_slow, check_disk_slow, check_disk_unwritable, check_disk_unknown;
 
 /* hosts.c */
 ClusterCheck check_host_silent, check_etcd_missing;

@@ -304,6 +304,8 @@ const Check checks[] = {
           "systemd would refuse to reload, so etcd could not be enabled", .host = check_new_node_run_room },
         { "room-in-run",          "warning", { W, _, _, W, _, _, W, _, W, _, W, _ }, -ENOSPC,
           "systemd refuses to reload, which jobs and the installer may need", .host = check_member_run_room },
+        { "disk-unwritable",      "error",   { R, _, _, W, _, W, R, _, W, W, W, _ }, -ENOSPC,
+          "No new files can be written to a disk that etcd or a job needs", .host = check_disk_unwritable },
         { "disk-slow",            "error",   { R, _, _, _, _, _, _, _, _, _, _, _ }, -ETIME,
           "A new node's disk is too slow for etcd's heartbeat", .host = check_disk_too_slow },
         { "disk-slow",            "warning", { W, _, _, _, _, _, _, _, _, _, _, _ }, -ETIME,

@@ -3,6 +3,8 @@
 
 import contextlib
 import json
+import subprocess
+import sys
 import unittest
 from xml.etree import ElementTree
 
@@ -237,6 +239,29 @@ class Refuse(LabCase):
                                                    "so etcd could not connect either", f"Open port {port} in the firewalls"])
                 finally:
                     self.lab.exec(host, ["nft", "delete", "table", "inet", "firewall"])
+
+    def test_source_port_of_a_connection(self):
+        """Once the connection is gone, the same node passes."""
+        hold = (f"import socket, time; s = socket.create_connection(('{address(1)}', 22), "
+                f"source_address=('{address(3)}', 2380)); print(flush=True); time.sleep(100)")
+        network = f"--net=/proc/{self.lab.host('dh3').init_pid()}/ns/net"
+        with subprocess.Popen(["nsenter", network, sys.executable, "-c", hold], stdout=subprocess.PIPE) as holder:
+            try:
+                holder.stdout.readline()
+                self.refused(address(3), says=[f"{address(3)}: port 2380 is already in use by a socket", "ss -aptn"])
+            finally:
+                holder.kill()
+        self.dhetcd("plan", address(3)).check_returncode()
+
+    def test_no_inodes(self):
+        """A file system that has a few more inodes is accepted."""
+        self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=8g,nr_inodes=8,mode=755", "data", "/var/lib/etcd"])
+        self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "umount /var/lib/etcd; systemctl stop dhetcdd"])
+        self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
+        self.refused(address(3), says=[f"{address(3)}: the file system of /var/lib/etcd has run out of inodes", "df -i"])
+
+        self.lab.exec("dh3", ["mount", "-o", "remount,nr_inodes=100", "/var/lib/etcd"])
+        self.assertNotIn("inodes", self.dhetcd("plan", address(3)).stdout)
 
     def test_data_directory_in_use(self):
         cluster = self.lab.exec("dh1", ["readlink", "/etc/etcd/dh/latest"]).stdout.strip().split("/")[-1]
