@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "error-draft.h"
+#include "service-account.h"
 #include "string-util.h"
 
 #define SHOWN_LINES 3U
@@ -198,6 +199,12 @@ const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path) {
         }
         memcpy(end, "'", sizeof("'"));
         return ret;
+}
+
+const char *shell_user(char ret[static SHELL_QUOTED_SIZE], const char *name, const char *otherwise) {
+        if (!user_name_is_valid(name))
+                return otherwise;
+        return shell_word(name, NULL) ?: shell_quote(ret, name);
 }
 
 const char *shell_path(char ret[static SHELL_QUOTED_SIZE], const char *path, const char *otherwise) {

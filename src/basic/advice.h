@@ -61,7 +61,12 @@ const char *shell_word(const char *s, const char *otherwise);
 #define SHELL_QUOTED_SIZE 1024U
 const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path);
 
-/* The same for a path that a host has reported, with quotes only where they are needed. Returns `otherwise` if the path
+/* Returns a user name as one word of a command, or `otherwise` if it is NULL or not valid. The result is valid until
+ * the block ends. */
+#define SHELL_USER(name, otherwise) shell_user((char[SHELL_QUOTED_SIZE]){ 0 }, name, otherwise)
+const char *shell_user(char ret[static SHELL_QUOTED_SIZE], const char *name, const char *otherwise);
+
+/* Returns a path that a host has reported, with quotes only where they are needed. Returns `otherwise` if the path
  * is NULL or not absolute. */
 #define SHELL_PATH(path, otherwise) shell_path((char[SHELL_QUOTED_SIZE]){ 0 }, path, otherwise)
 const char *shell_path(char ret[static SHELL_QUOTED_SIZE], const char *path, const char *otherwise);

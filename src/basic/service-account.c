@@ -12,6 +12,12 @@ static bool is_number(const char *s) {
         return *s && strspn(s, "0123456789") == strlen(s);
 }
 
+bool user_name_is_valid(const char *name) {
+        if (!name || !*name || strchr("-#", *name) || strpbrk(name, ":/"))
+                return false;
+        return streq(SHORT(name), name); /* It is printable UTF-8, and not too long. */
+}
+
 static int find_group(const char *name, gid_t *ret, Error **reterr) {
         const struct group *group;
 

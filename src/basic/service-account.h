@@ -20,4 +20,8 @@ typedef struct ServiceAccount {
 int service_account_find(const char *user, const char *group, char *const *groups, ServiceAccount *ret,
                          Error **reterr) _must_check_;
 
+/* Returns whether the text can be the name of a user. Directory services allow names such as "CORP\svc" and
+ * "svc@corp.example", so this rejects only what no system has, or a program would take for an option. */
+bool user_name_is_valid(const char *name);
+
 int service_account_become(const ServiceAccount *a) _must_check_;

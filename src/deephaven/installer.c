@@ -13,6 +13,7 @@
 #include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/fs.h"
+#include "basic/service-account.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "basic/record.h"
@@ -39,6 +40,15 @@ const char *installer_setting(const Installer *i, const char *key) {
                 if (streq(entry->key, key))
                         value = entry->value;
         return value && *value ? value : NULL;
+}
+
+const char *installer_user_setting(const Installer *i, const char *key) {
+        const char *name = NULL;
+
+        FOREACH_ITEM (entry, i->cnf, entries)
+                if (streq(entry->key, key))
+                        name = entry->literal;
+        return user_name_is_valid(name) ? name : NULL;
 }
 
 /* ---- who can change it ---- */

@@ -49,6 +49,10 @@ char *installer_jar_command(const char *dir);
 /* Returns the value of a key of cluster.cnf; NULL if it is missing or empty. */
 const char *installer_setting(const Installer *i, const char *key);
 
+/* Returns the name of a user as the installer's shell reads that value; NULL also if it needs an expansion, or is not a
+ * valid name. */
+const char *installer_user_setting(const Installer *i, const char *key);
+
 /* Returns DH_VERSION; NULL unless it is a literal version. */
 const char *installer_version(const Installer *i);
 

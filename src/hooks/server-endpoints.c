@@ -35,9 +35,11 @@ static void endpoints_check_done(EndpointsCheck *c) {
 
 /* The name of the admin user comes from another host, and might be root's on this one. */
 char *server_endpoints_script(const char *admin) {
-        if (!monit_word_is_plain(admin))
+        const char *user = SHELL_USER(admin, NULL);
+
+        if (!user)
                 return xstrdup("true");
-        return format("cd /; test \"$(id -u %s)\" -gt 0 && sudo -n -u %s sh -c '" PRINT_ENDPOINTS "'", admin, admin);
+        return format("cd /; test \"$(id -u %s)\" -gt 0 && sudo -n -u %s sh -c '" PRINT_ENDPOINTS "'", user, user);
 }
 
 /* Returns false if an endpoint has an unknown name, which may stand for any member. */

@@ -27,7 +27,7 @@ bool host_has_usable_data(const HostFacts *facts) {
 /* The user etcd controls its log, so no path of the log gets into a command for root. */
 char *start_failure_command(const char *failure, const HostFacts *facts) {
         const char *id = shell_word(facts->cluster_id, NULL), *data = SHELL_PATH(facts->data_directory.path, NULL);
-        const char *user = shell_word(facts->unit.user, NULL);
+        const char *user = SHELL_USER(facts->unit.user, NULL);
 
         if (!failure)
                 return NULL;

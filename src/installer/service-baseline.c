@@ -50,12 +50,12 @@ static void list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
 /* Returns the user for dh_monit if this host has none of its own to tell. The nodes' dh_users is not sourced, because
  * the installer's user has more rights than the owner of that file. */
 static const char *assume_admin_user(const Installer *i) {
-        const char *user = installer_setting(i, "DH_ADMIN_USER");
+        const char *user = installer_user_setting(i, "DH_ADMIN_USER");
 
         /* If even a member has no dh_monit, no node can be assumed to have it. */
         if (path_exists(DH_MONIT) != 0 || path_exists(DH_ETCD_LATEST) != 0)
                 return NULL;
-        return monit_word_is_plain(user) ? user : DEFAULT_ADMIN_USER;
+        return user ?: DEFAULT_ADMIN_USER;
 }
 
 static int ask_every_node(Work *w, bool with_further, ProcessHosts *ret, Error **reterr) {

@@ -148,8 +148,8 @@ char *monit_call(const char *program, const char *verb, const char *name) {
 }
 
 char *monit_command(const char *admin, const char *verb, const char *name) {
-        _cleanup_free_ char *program =
-                monit_word_is_plain(admin) ? format("sudo -u %s " DH_MONIT, admin) : xstrdup(DH_MONIT);
+        const char *user = SHELL_USER(admin, NULL);
+        _cleanup_free_ char *program = user ? format("sudo -u %s " DH_MONIT, user) : xstrdup(DH_MONIT);
 
         if (process_name_is_valid(name))
                 return monit_call(program, verb, name);

@@ -50,13 +50,14 @@ int login_read_answer(const char *output, DeephavenFacts *facts) {
 /* Returns the exit status, unless the node lacks the account. */
 static int run_as_admin(Work *w, const char *node, const char *admin, const char *commands, char **ret_output,
                         Error **reterr) {
+        const char *user = SHELL_USER(admin, NULL);
         _cleanup_free_ char *script = NULL;
         int r;
 
-        if (!monit_word_is_plain(admin))
+        if (!user)
                 return fail(reterr, -ENODATA, "the account for dh_monit could not be checked on the job's host");
 
-        script = format(PRINT_SHUTDOWN BEGIN_AS_ADMIN "%s", admin, admin, commands);
+        script = format(PRINT_SHUTDOWN BEGIN_AS_ADMIN "%s", user, user, commands);
 
         r = login_run(w, node, script, ret_output, reterr);
         if (r == HAS_NO_ADMIN)

@@ -15,7 +15,7 @@
 #include "systemd/host-state.h"
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
-#define INVALID_LOGIN "cluster.cnf has no valid host name for it, or DH_SSH_USER is not a valid user name"
+#define REJECTED_BY_SSH "'`\";&<>|(){}"   /* in a user name on its command line */
 #define FAILURES_MAX 3U
 #define PROBE_INTERVAL (5 * USEC_PER_SEC)
 
@@ -28,18 +28,20 @@ typedef struct Login {
         bool required; /* as in LoginTarget */
 } Login;
 
-/* Returns false if cluster.cnf has a value that only bash can expand, or that ssh would take for an option. */
-static bool find_login(Work *w, const Installer *i, const CnfNode *node, Login *ret) {
-        *ret = (Login){
-                .work = w,
-                .installer = i,
-                .node = node,
-                .user = installer_setting(i, "DH_SSH_USER") ?: i->user,
-                .host = node->route,
-        };
+/* Fails if cluster.cnf has a value that only bash can expand, or that ssh would take for an option. */
+static int find_login(Work *w, const Installer *i, const CnfNode *node, Login *ret, Error **reterr) {
+        *ret = (Login){ .work = w, .installer = i, .node = node, .user = i->user, .host = node->route };
+
+        if (installer_setting(i, "DH_SSH_USER"))
+                ret->user = installer_user_setting(i, "DH_SSH_USER");
+        if (!ret->user)
+                return fail(reterr, -EINVAL, "DH_SSH_USER in cluster.cnf is not a literal user name");
+
         if (!ret->host && node->spellings)
                 ret->host = node->spellings[0];
-        return shell_word(ret->user, NULL) && ret->host && cnf_host_is_valid(ret->host);
+        if (!ret->host || !cnf_host_is_valid(ret->host))
+                return fail(reterr, -EINVAL, "cluster.cnf has no valid host name for it");
+        return 0;
 }
 
 static Phrase *last_words(const Login *l, const char *program, const ProgramEnd *end) {
@@ -59,10 +61,13 @@ static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
         const SshAttempt *attempt = userdata;
         const Login *l = attempt->login;
         ProgramEnd *end = attempt->end;
+        /* ssh accepts any name as its default, which is that of the user who runs it. */
+        bool names_user = !strpbrk(l->user, REJECTED_BY_SSH) || !streq(l->user, l->installer->user);
+        _cleanup_free_ char *user = names_user ? format("-l%s", l->user) : xstrdup("--");
         const Program ssh = {
                 .installer = l->installer,
                 .argv = (const char *const[]){ "ssh", "-n", "-tt", "-oBatchMode=yes", "-oConnectTimeout=10",
-                                               "-oLogLevel=ERROR", "-l", l->user, l->host, attempt->command, NULL },
+                                               "-oLogLevel=ERROR", user, l->host, attempt->command, NULL },
                 .deadline = now_boot() + LOGIN_TIMEOUT,
                 .is_query = l->is_query,
         };
@@ -79,6 +84,10 @@ static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
 
         output = strv_join(end->lines, "\n");
         *ret_fault = ssh_login_fault(output);
+
+        /* The lines before "Permission denied" may have the reason, such as a key that could not be loaded. */
+        if (*ret_fault == LOGIN_FAULT_DENIED)
+                return fail(reterr, r, "%s", quote_output("ssh", output));
         if (end->lines)
                 return fail(reterr, r, "%s", last_words(l, "ssh", end));
 
@@ -104,8 +113,8 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
 }
 
 static Advice *advise_trying(const Login *l, const char *command) {
-        return advise("To test the login, run", "sudo -u %s ssh -t %s@%s " SHELL_TEXT,
-                      shell_word(l->installer->user, "USER"), l->user, l->host, command);
+        return advise("To test the login, run", "sudo -u %s ssh -t %s@%s " SHELL_TEXT, l->installer->user, l->user,
+                      l->host, command);
 }
 
 /* Returns whether the node is in cluster.cnf only in the version that this job would write. */
@@ -174,27 +183,48 @@ static Advice *advise_on_host_key(const Login *l, const ProgramEnd *end, const c
                       starts_with(file, "/etc/") ? "root" : owner, name, file, owner, l->user, l->host);
 }
 
+static Advice *advise_verbose_login(const Login *l) {
+        return advise("To test the login, run", "sudo -u %s ssh -v %s@%s true", l->installer->user, l->user, l->host);
+}
+
+/* sshd does not tell the client why it has denied a login. */
+static Advice *advise_on_denial(const Login *l) {
+        return advice_join(
+                advise_on(l->host,
+                          "The log of sshd has the reason, such as an unknown key or an expired certificate. "
+                          "To read it, run",
+                          SSHD_LOG_COMMAND),
+                advise_verbose_login(l));
+}
+
+static Advice *advise_without_agent(const Login *l) {
+        const char *owner = l->installer->user;
+
+        if (program_ssh_agent(l->work, l->installer))
+                return NULL;
+
+        return advice_join(
+                advise_text("If the login depends on an ssh agent: the installer has none, unless %s starts the job "
+                            "from a login. A unit or a schedule needs a key without a pass phrase, or a permanent "
+                            "agent, set as Environment=SSH_AUTH_SOCK=PATH in the section [scripts] of dhetcd.conf",
+                            owner),
+                advise("If the key is not authorized yet, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user,
+                       l->host));
+}
+
 static int explain_login(const Login *l, const ProgramEnd *end, const Error *why, Error **reterr) {
-        const char *owner = shell_word(l->installer->user, "USER");
+        const char *owner = l->installer->user;
         _cleanup_free_ Error *what =
                 error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner, l->user, l->host, why);
 
         if (ssh_says(end, "Host key verification failed"))
                 return fail(reterr, -EKEYREJECTED, "%s", what, advise_on_host_key(l, end, owner));
 
-        if (ssh_says(end, "Permission denied") && !program_ssh_agent(l->work, l->installer))
-                return fail(
-                        reterr, -EACCES, "%s", what,
-                        advise_text("The installer has no ssh agent, unless %s starts the job from a login. For a unit "
-                                    "or a schedule, that user needs a key without a pass phrase, or a permanent agent, "
-                                    "set as Environment=SSH_AUTH_SOCK=PATH in the section [scripts] of dhetcd.conf",
-                                    owner),
-                        advise("To authorize such a key, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user, l->host),
-                        advise_other_user(l));
+        if (ssh_says(end, "Permission denied"))
+                return fail(reterr, -EACCES, "%s", what, advise_on_denial(l), advise_without_agent(l),
+                            advise_other_user(l));
 
-        return fail(reterr, -EHOSTUNREACH, "%s", what,
-                    advise("To test the login, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host),
-                    ssh_says(end, "Permission denied") ? advise_other_user(l) : advise_unreachable(l));
+        return fail(reterr, -EHOSTUNREACH, "%s", what, advise_verbose_login(l), advise_unreachable(l));
 }
 
 static bool sudo_has_denied(const ProgramEnd *end) {
@@ -268,9 +298,11 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                 Login login;
                 int r;
 
-                if (!find_login(w, i, node, &login)) {
+                r = find_login(w, i, node, &login, &why);
+                if (r < 0) {
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
-                                   "The installer's ssh to node %u could not be checked: " INVALID_LOGIN, node->number);
+                                   "The installer's ssh to node %u could not be checked: %s", node->number,
+                                   CAUSE(why, r));
                         continue;
                 }
 
@@ -287,9 +319,12 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                         continue;
                 }
 
-                /* The next node would be refused for the same lack of a key. Further timeouts would exceed the time
-                 * limit of a plan, which would then show no cause at all. */
                 result = fail_also(&failures, result, r, why);
+                if (r == -EKEYREJECTED || r == -EPERM) /* These are found at once, and are fixed node by node. */
+                        continue;
+
+                /* Further denied logins could get this host banned. Further timeouts would exceed the time limit of a
+                 * plan, which would then show no cause at all. */
                 if (r == -EACCES || r == -ETIME || ++n_failures == FAILURES_MAX)
                         break;
         }
@@ -335,7 +370,7 @@ static size_t for_each_login(Work *w, const Installer *i, const CnfNodes *nodes,
         size_t n = 0;
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
-                if (cnf_node_is_this_host(node) || !find_login(w, i, node, &logins[n].login))
+                if (cnf_node_is_this_host(node) || find_login(w, i, node, &logins[n].login, NULL) < 0)
                         continue;
 
                 /* Only a Program with is_query may run in a thread. Any other one reads the worker's signals. */
@@ -411,8 +446,9 @@ int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const 
         Login login;
         int r;
 
-        if (!find_login(w, i, node, &login))
-                return fail(reterr, -EINVAL, INVALID_LOGIN);
+        r = find_login(w, i, node, &login, reterr);
+        if (r < 0)
+                return r;
 
         r = run_ssh(&login, command, &end, reterr);
         if (r >= 0)
@@ -456,7 +492,7 @@ static int run_on_node(Work *w, const char *name, const char *command, char **re
         r = read_nodes(w, &i, &nodes, reterr);
         if (r < 0)
                 return r;
-        if (!cnf_nodes_find(nodes, name) || !find_login(w, &i, cnf_nodes_find(nodes, name), &login))
+        if (!cnf_nodes_find(nodes, name) || find_login(w, &i, cnf_nodes_find(nodes, name), &login, NULL) < 0)
                 return fail(reterr, -ENOENT, "it does not answer, and cluster.cnf has no usable login for it");
 
         login.is_query = true;

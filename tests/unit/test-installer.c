@@ -74,6 +74,30 @@ static void test_whole(void **state) {
         assert_non_null(strstr(i.script, "/master_install.sh"));
 }
 
+static void test_user_names(void **state) {
+        static const char *const cases[][2] = {
+                { "dh_service", "dh_service" },
+                { "\"CORP\\svc\"", "CORP\\svc" },
+                { "\"CORP\\\\svc\"", "CORP\\svc" },
+                { "CORP\\\\svc", "CORP\\svc" },
+                { "'CORP\\svc dh'", "CORP\\svc dh" },
+                { "svc@corp.example", "svc@corp.example" },
+                { "\"host$\"", "host$" },
+                { "\"$USER\"", NULL },
+                { "\"`id -un`\"", NULL },
+                { "-oProxyCommand=x", NULL },
+        };
+
+        for (size_t n = 0; n < ELEMENTSOF(cases); n++) {
+                _cleanup_free_ char *text = format("DH_SSH_USER=%s\n", cases[n][0]);
+                _cleanup_(installer_done) Installer i = {};
+
+                assert_int_equal(cluster_cnf_parse(text, strlen(text), &i.cnf, NULL), 0);
+                if (!streq(installer_user_setting(&i, "DH_SSH_USER"), cases[n][1]))
+                        fail_msg("%s is misread", text);
+        }
+}
+
 /* The folder is not root's: whatever lies there as cluster.cnf, nobody waits for it. */
 static void test_odd_cnf(void **state) {
         _cleanup_free_ char *cnf = at("cluster.cnf");
@@ -279,6 +303,7 @@ static void test_older_version(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_user_names),
                 cmocka_unit_test(test_older_version),
                 CASE(test_whole),
                 CASE(test_odd_cnf),

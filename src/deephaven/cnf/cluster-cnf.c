@@ -18,12 +18,32 @@
 static const char capitals[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 
+/* Returns the value without the backslashes that a shell removes, or NULL if the shell would expand it. */
+static char *unescape(const char *value, char quote) {
+        _cleanup_free_ char *literal = xstrdup(value);
+        char *end = literal;
+
+        if (quote == '\'')
+                return TAKE_PTR(literal);
+
+        for (const char *p = value; *p; p++) {
+                if (*p == '`' || (*p == '$' && p[1]))
+                        return NULL;
+                if (*p == '\\' && p[1] && (!quote || strchr("\\$\"`", p[1])))
+                        p++;
+                *end++ = *p;
+        }
+        *end = '\0';
+        return TAKE_PTR(literal);
+}
+
 ClusterCnf *cluster_cnf_free(ClusterCnf *c) {
         if (!c)
                 return NULL;
         for (size_t i = 0; i < c->n_entries; i++) {
                 free(c->entries[i].key);
                 free(c->entries[i].value);
+                free(c->entries[i].literal);
         }
         for (size_t i = 0; i < c->n_findings; i++)
                 free(c->findings[i].text);
@@ -272,6 +292,7 @@ static void parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
                                   .start = (size_t) (text - c->text) + key_size + 1 + (quote != '\0'),
                                   .next_line = (size_t) (line - c->text) + strlen(line),
                                   .value = value,
+                                  .literal = unescape(value, quote),
                                   .quote = quote },
                       text, key_size);
 }

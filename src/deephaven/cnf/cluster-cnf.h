@@ -28,6 +28,7 @@ typedef struct CnfEntry {
         char *key;          /* whole */
         const char *suffix; /* of a node's: what follows DH_NODE_n_; else NULL. Borrowed from key */
         char *value;        /* without its quotes */
+        char *literal;      /* the value as a shell reads it; NULL if that takes an expansion */
         char quote;         /* '"', '\'' or '\0' */
 } CnfEntry;
 

@@ -49,11 +49,12 @@ static int parse_id(const char *s, uint32_t *ret) {
         return 0;
 }
 
+/* A script may use the name without quotes, so it must not contain a blank or a pattern. */
 static bool user_is_plausible(const char *s) {
         size_t n = strlen(s);
 
         return n > 0 && n <= 64 && s[0] != '-' &&
-               strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") == n;
+               strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-@+\\") == n;
 }
 
 /* The scripts run as root, and the output of dh_users is untrusted. Anything but the name of an account is ignored. */

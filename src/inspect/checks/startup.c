@@ -142,7 +142,7 @@ static char *find_wrong_owner(const HostFacts *facts, int64_t uid, int64_t gid) 
 }
 
 void check_data_owner(Examiner *e, const ViewHost *h) {
-        const char *user = shell_word(h->facts.unit.user, NULL);
+        const char *user = SHELL_USER(h->facts.unit.user, NULL);
         _cleanup_free_ char *wrong = NULL;
         Finding *f;
 

@@ -69,7 +69,7 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
 
         if (streq(facts->data_directory.state, "in-use"))
                 copy = format(" && runuser -u %s -- cp -aT %s/ %s/member/wal",
-                              shell_word(facts->unit.user, "ETCD-USER"), SHELL_PATH(facts->config.wal_dir, "WAL-DIR"),
+                              SHELL_USER(facts->unit.user, "ETCD-USER"), SHELL_PATH(facts->config.wal_dir, "WAL-DIR"),
                               SHELL_PATH(facts->data_directory.path, "DATA-DIR"));
 
         refuse(finding_add(e, h->address, NULL, "%s has wal-dir: %s, which a rollback could not restore",

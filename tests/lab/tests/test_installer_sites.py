@@ -90,11 +90,20 @@ class ServiceUser(LabCase):
         self.assert_refused("needs java")
         self.lab.exec("dh1", ["mv", "/root/java", "/usr/local/bin"])
 
+    def test_1_user_of_a_directory_service_is_tried(self):
+        self.lab.exec("dh1", ["tee", "/home/dh_service/prod.cnf"], input='DH_SSH_USER="CORP\\\\svc"\n' + CNF)
+        self.addCleanup(self.lab.exec, "dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF)
+        self.assertRegex(self.typed("plan", expect=REFUSED), r"CORP\\svc@dh2: Permission denied")
+
+        self.lab.exec("dh2", ["sh", "-ec", r"""sed -i 's/^dh_service\(:.*\)/&\nCORP\\svc\1/' /etc/passwd /etc/shadow"""])
+        self.assertNotIn("could not be checked", self.typed("plan"))
+
     def test_2_only_the_owner_lends_an_agent(self):
         self.lab.exec("dh1", ["systemd-run", "-q", "--uid=dh_service", "ssh-agent", "-D", "-a", AGENT])
         self.wait("the agent listens", self.lab.host("dh1").path(AGENT).exists)
         self.login(f"SSH_AUTH_SOCK={AGENT} ssh-add -q && ssh-keygen -q -p -N 'pass phrase' -f ~/.ssh/id_ed25519")
-        self.assert_refused("(?s)Permission denied.*unless dh_service starts.*SSH_AUTH_SOCK=", user="root")
+        self.assert_refused("(?s)Permission denied.*log of sshd.*If the login depends on an ssh agent.*"
+                            "unless dh_service starts.*SSH_AUTH_SOCK=", user="root")
         self.assertIn("partial rehearsal passed", self.typed("rehearse"))
 
     def test_3_grow(self):
