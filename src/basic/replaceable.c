@@ -49,8 +49,10 @@ static int check_file(int dir_fd, const char *name, const char *path, Error **re
         if (!S_ISREG(st.st_mode))
                 return 0;
         if (mount_of(at) != mount_of(dir_fd))
-                return fail(reterr, -EBUSY, "%s cannot be replaced because it is a mount point", path,
-                            advise("Mount its directory instead, or copy the file there and run", "umount %s", path));
+                return fail(
+                        reterr, -EBUSY, "%s cannot be replaced because it is a mount point", path,
+                        advise_text(
+                                "Mount its directory instead, or unmount the file and put a copy of it in its place"));
         fd = openat(dir_fd, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
         return fd < 0 ? 0 : check_attributes(fd, path, reterr);
 }

@@ -15,7 +15,8 @@ static Error *explain_alarm(const EtcdAlarm *alarm, const char *on, int64_t revi
                         "alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses reads "
                         "and writes",
                         advise("Compare them", DH_ETCDCTL " endpoint hashkv --cluster"),
-                        advise("Remove the member that differs, then clear the alarm", DH_ETCDCTL " alarm disarm"));
+                        advise_text("Remove the member that differs. Only then clear the alarm with \"" DH_ETCDCTL
+                                    " alarm disarm\""));
 
         on = on ?: "a member";
         if (alarm->type == ETCD_ALARM_NOSPACE)
@@ -37,8 +38,11 @@ static Error *explain_alarm(const EtcdAlarm *alarm, const char *on, int64_t revi
                                         " alarm disarm && dhetcd add --move-data-aside %s",
                                         shell_word(on, "ADDRESS"), shell_word(on, "ADDRESS")),
                                  advise("If it is the only member, or is gone, run", "dhetcd doctor"));
-        return error_new("alarm %d on %s", (int) alarm->type, on,
-                         advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));
+        return error_new(
+                "alarm %d on %s", (int) alarm->type, on, advise("To list the alarms, run", DH_ETCDCTL " alarm list"),
+                advise_text(
+                        "Fix the cause as etcd's documentation describes. Only then clear the alarm with \"" DH_ETCDCTL
+                        " alarm disarm\""));
 }
 
 Error *alarms_explain(const EtcdAlarms *alarms, int64_t revision, AlarmAddress address, const void *userdata) {

@@ -56,9 +56,10 @@ static void explain_open_job(JobView *view, const char *jobs_dir) {
 
         if (state == JOB_QUEUED) {
                 job->state = job_state_to_string(JOB_CANCELED);
-                job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started",
-                                                      advise("Request it again, and remove its record", "rm -r %s/%s",
-                                                             jobs_dir, job->order.job)));
+                job_view_take_problem(view,
+                                      error_new("dhetcd 0.1.0 queued it, and it never started",
+                                                advise("The job can then be requested again. To remove its record, run",
+                                                       "rm -r %s/%s", jobs_dir, job->order.job)));
         } else if (state == JOB_RUNNING || state == JOB_STUCK) {
                 job->state = job_state_to_string(JOB_STUCK);
                 job_view_take_problem(

@@ -235,13 +235,15 @@ void check_start_blocked(Examiner *e, const ViewHost *h) {
             h->role == ROLE_JOINING)
                 return;
 
+        /* Without its data, etcd would start as a new, empty cluster. */
         finding_command(
                 finding_add(
                         e, h->address, NULL,
                         "a job that was unlocked before its end has left the start of " DH_ETCD_UNIT " blocked",
                         advise_text(
                                 "Make sure that the data directory has the cluster's data before you lift the block")),
-                h->address, "rm " START_BLOCK_PATH " && systemctl daemon-reload");
+                h->address, "ls %s/member/snap/db && rm " START_BLOCK_PATH " && systemctl daemon-reload",
+                SHELL_PATH(h->facts.data_directory.path, "DATA-DIR"));
 }
 
 /* Of an address in network order. */
