@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Decides what is secret in the output of scripts and in diffs. A secret is recognized by its name, as in DH_LDAP_PASSWORD= or
- * -Dx.password=, by its place in a URL, by the form of a private key, or because it has been added to a Secrets. An
- * unknown or encoded password without such a context is not recognized. */
+/* Decides what is secret in the output of scripts and in diffs. A secret is recognized by its name, as in
+ * DH_LDAP_PASSWORD= or -Dx.password=, by its place in a URL, by the form of a private key, or because it has been added
+ * to a Secrets. An unknown or encoded password without such a context is not recognized. */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -51,6 +51,6 @@ void secrets_add_cnf(Secrets *s, const ClusterCnf *cnf);
 /* Returns the next line of the output with its secrets masked. A NUL becomes a space. Caller frees. */
 char *secrets_mask(Secrets *s, const char *line, size_t size);
 
-/* Returns where to divide a line that has filled its buffer, so that no secret is cut in two or separated from its name.
- * Pass both parts to secrets_mask(). */
+/* Returns where to divide a line that has filled its buffer, so that no secret is cut in two or separated from its
+ * name. Pass both parts to secrets_mask(). */
 size_t secrets_find_break(Secrets *s, const char line[static SECRET_LINE_SIZE]);

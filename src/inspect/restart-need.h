@@ -21,8 +21,8 @@ typedef struct RestartNeed {
 /* The decision, as a pure function. If the job of the view removes a member, that member does not count. */
 RestartNeed process_needs_restart(const View *v, const DeephavenFacts *node, const DeephavenProcess *process);
 
-/* Returns the latest renewal whose CA the client files of the node are known to lack, or NULL. A restart helps only once
- * those files have been updated. */
+/* Returns the latest renewal whose CA the client files of the node are known to lack, or NULL. A restart helps only
+ * once those files have been updated. */
 const ClusterChange *node_missed_ca(const View *v, const DeephavenFacts *node);
 
 /* Returns the comparison of the node's client files with the certificates of a renewal, or NULL if none was made. */
