@@ -92,10 +92,11 @@ void account_add_headline(JobView *view) {
 
         if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
-        else if (job_was_repeated(view))
-                view->headline = pool_format(&view->pool, "%s (%s)",
-                                             pool_take(&view->pool, job_describe_repeated(view)), request);
-        else if (view->notes.tolerance && view->notes.tolerance->voters > 1 && view->notes.tolerance->failures == 0)
+        else if (job_was_repeated(view)) {
+                _cleanup_free_ char *text = job_describe_repeated(view);
+
+                view->headline = pool_format(&view->pool, "%s (%s)", text, request);
+        } else if (view->notes.tolerance && view->notes.tolerance->voters > 1 && view->notes.tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
         else if (state == JOB_ROLLED_BACK && view->canceled && !view->record.revert)
