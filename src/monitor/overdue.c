@@ -10,8 +10,10 @@
 #include "disk/schedule-dates.h"
 #include "systemd/admin-timers.h"
 #include "systemd/unit-io.h"
+#include "systemd/unit-run.h"
 
 #define TIMER_FIRST_SECONDS 5U
+#define RESTART_TIMEOUT (20 * USEC_PER_SEC)
 
 /* A schedule that has had its job is removed by its service, unless that was interrupted. */
 static bool needs_service(const ScheduleEntry *entry) {
@@ -35,6 +37,18 @@ static void find_services(char ***ret) {
         }
 }
 
+/* systemd calculates a timer's next date from its previous start, so only a second restart uses the corrected time. */
+static void restart_timer_twice(const char *timer) {
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
+
+        if (bus_open_with_event(&bus, NULL) < 0)
+                return;
+        if (unit_run_verb(bus, "RestartUnit", timer, RESTART_TIMEOUT, NULL) < 0)
+                return;
+
+        (void) (unit_run_verb(bus, "RestartUnit", timer, RESTART_TIMEOUT, NULL) < 0);
+}
+
 /* Restarts the timers that have skipped their schedule's date while the clock was ahead. If that fails, the doctor
  * reports the timer. */
 static void rearm_timers(sd_bus *bus) {
@@ -48,8 +62,7 @@ static void rearm_timers(sd_bus *bus) {
                 _cleanup_free_ char *timer = add_timer_of(entry);
 
                 if (!entry->timer && streq(entry->fault, TIMER_NOT_ARMED))
-                        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "TryRestartUnit",
-                                                  NULL, NULL, "ss", timer, "fail");
+                        restart_timer_twice(timer);
         }
 }
 

@@ -172,15 +172,29 @@ int timer_is_overridden(sd_bus *bus, const char *timer, const TimerState *state,
         return state->next_usec / USEC_PER_SEC != wanted / USEC_PER_SEC || settings.accuracy_usec > SCHEDULE_LATE_MAX;
 }
 
+static bool has_calendar_entry(sd_bus *bus, const char *timer, const char *on) {
+        _cleanup_(timer_settings_done) TimerSettings settings = {};
+
+        if (timer_read_settings(bus, timer, &settings) < 0)
+                return false;
+
+        FOREACH_ITEM (entry, &settings, entries)
+                if (streq(entry->text, on))
+                        return true;
+        return false;
+}
+
 /* A timer that has started or fired while the clock was ahead takes the dates up to that time for past ones. systemd
  * does not revise that when the clock is set back. Returns the first such date that is still to come, or 0. */
-static uint64_t find_skipped_date(const TimerState *state, const char *on) {
+static uint64_t find_skipped_date(sd_bus *bus, const char *timer, const TimerState *state, const char *on) {
         uint64_t passed = state->elapsed_usec > state->started_usec ? state->elapsed_usec : state->started_usec;
         uint64_t now = now_real(), date;
 
-        if (passed <= now || calendar_dates(on, now, &date, 1) <= 0)
+        if ((passed <= now && !state->spent) || calendar_dates(on, now, &date, 1) <= 0 || date == state->next_usec)
                 return 0;
-        return date <= passed && date != state->next_usec ? date : 0;
+
+        /* After one restart the timer has the right timestamps, but has still counted from its previous start. */
+        return date <= passed || (state->spent && has_calendar_entry(bus, timer, on)) ? date : 0;
 }
 
 static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
@@ -197,7 +211,7 @@ static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
         if (entry->unreadable || schedule_is_spent(entry) || state.running)
                 return;
 
-        skipped = find_skipped_date(&state, entry->schedule.on);
+        skipped = find_skipped_date(bus, timer, &state, entry->schedule.on);
         if (!state.active)
                 entry->fault = TIMER_STOPPED;
         else if (skipped > 0) {
