@@ -205,7 +205,7 @@ class WithoutInstaller(Repetition):
         self.assertIn("itself a repetition", self.assert_repeated("rolled-back")[1]["not_repeated"])
 
     def test_window_of_almost_a_day(self):
-        for verb in (["add"], ["grow", "--yes", "--installer-dir=/nonexistent"]):
+        for verb in (["add"], ["grow", "--installer-dir=/nonexistent"]):
             self.assertIn("warning: the window lasts 23h",
                           self.said(*verb, "--require-odd", "--until", clock(-120), address(2), expect=REFUSED))
         self.assertNotIn("the window lasts",
