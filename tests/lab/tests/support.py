@@ -22,6 +22,7 @@ EVENTS = LAB.parents[1] / "src" / "basic" / "event.h"
 # An ordinary stop is canceled by a call that arrives meanwhile, as when the hosts compare their histories.
 # If a stop cancels the start that such a call has caused, dbus-daemon fails all calls for 25 s. That start ends first.
 STOP_DAEMON = "systemctl start dhetcdd || true; systemctl stop --job-mode=replace-irreversibly dhetcdd"
+REMOVED_DROP_IN = "dhetcd-removed.conf"  # A removed member keeps it.
 BOOT_UNITS = ("dhetcd-recover.service", "dhetcd-recover.timer")
 ERROR, WARNING, NOTICE, INFO, DEBUG = 3, 4, 5, 6, 7
 LEVELS = {
@@ -383,7 +384,7 @@ class LabCase(unittest.TestCase):
             self.assertEqual(ssh, "", host.name)
             for tree in ("/etc/etcd", "/etc/sysconfig/deephaven", "/etc/systemd/system"):
                 left = [str(p) for p in host.path(tree).rglob("*dhetcd-*")
-                        if p.name not in BOOT_UNITS] if host.path(tree).exists() else []
+                        if p.name not in (*BOOT_UNITS, REMOVED_DROP_IN)] if host.path(tree).exists() else []
                 self.assertEqual(left, [], host.name)
 
     def assert_unchanged(self, before, list_before):

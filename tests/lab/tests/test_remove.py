@@ -58,6 +58,12 @@ class Remove(LabCase):
         self.assertIn("ssertion failed", self.lab.exec("dh3", ["systemctl", "start", "dh-etcd"], check=False).stderr)
         self.assertEqual(set(self.lab.host("dh3").path("/var/lib/etcd/dh").glob("*/*")), data)
 
+        before, list_before = states(self.lab), members(self.lab)
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "half-fail")
+        self.add(address(3), options=["--move-data-aside"], expect=ROLLED_BACK)
+        self.lab.fix("dh3")
+        self.assert_unchanged(before, list_before)
+
         self.add_again(3)
         self.assertFalse(self.lab.host("dh3").path("/etc/systemd/system/dh-etcd.service.d/dhetcd-removed.conf").exists())
 
