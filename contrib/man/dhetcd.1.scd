@@ -138,6 +138,11 @@ name or ID of a member. A _JOB_ is an ID of eight hexadecimal digits, or a uniqu
 	and the cluster healthy. If a later job has changed the members, the data or the certificates, use
 	*remove* instead.
 
+	The rollback is refused if a file has changed since the job. A file that the installer has written again with
+	the same content, owner and mode has not changed. The rollback is also refused, even with *--force*, if it would
+	delete client directories that a running Deephaven needs, as on a server that had none before the job. *remove*
+	works in both cases.
+
 *recover* _JOB_
 	Try now to complete or roll back a stuck job.
 
@@ -263,7 +268,8 @@ These options apply to *recover*.
 *--force*
 	Override a safety check:
 
-	- *rollback* proceeds although files have changed since the job. They keep their changes.
+	- *rollback* proceeds although files have changed since the job. They keep their content, and the job's other
+	  files are restored or deleted.
 	- *defrag* includes members that would gain little space.
 	- *renew* also replaces certificates from another issuer, whose CA remains trusted.
 	- *renew* and *restore* proceed although a client directory or a peer fails in the trial.

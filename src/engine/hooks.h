@@ -25,6 +25,8 @@ typedef struct Hooks {
         int (*examine)(struct Work *w, const struct View *v, Error **reterr);
         /* Adds hints to the error of a failed examination, and returns `error`. */
         int (*explain_refusal)(struct Work *w, const struct View *v, int error, Error **reterr);
+        /* May refuse "dhetcd rollback", even with --force. The view has the hosts as the rollback would leave them. */
+        int (*check_revert)(struct Work *w, const struct View *v, Error **reterr);
         /* Records the state of Deephaven before a job or "dhetcd rollback" changes anything. */
         int (*note_baseline)(struct Work *w, Error **reterr);
         /* Fails if the installer would deploy changes that the job's schedule has not approved. */

@@ -16,6 +16,7 @@
 #include "installer/repetition.h"
 #include "left-to-do.h"
 #include "protocol/probe.h"
+#include "rollback-clients.h"
 #include "services/ask.h"
 #include "services/conclude.h"
 #include "services/hands-off.h"
@@ -164,6 +165,7 @@ const Hooks installer_hooks = {
         .describe_job = describe_job,
         .examine = members_check_restartable,
         .explain_refusal = explain_refusal,
+        .check_revert = rollback_check_clients,
         .note_baseline = note_baseline,
         .check_approval = pending_changes_check_approval,
         .check_plan = client_servers_check_before,

@@ -5,6 +5,7 @@ hooks_sources = files(
   'etcd-trouble.c',
   'hooks.c',
   'left-to-do.c',
+  'rollback-clients.c',
   'server-endpoints.c',
 )
 hooks = declare_dependency(

@@ -4,6 +4,7 @@
 
 #include "basic/certificates.h"
 #include "basic/error.h"
+#include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "host/clients/client-folder.h"
@@ -38,6 +39,54 @@ static int preview_trust(const UndoPreview *preview, const char *path, Pool **po
         return 0;
 }
 
+/* Returns 1 if the undo would delete one of the folder's files. It keeps those that have changed since the job, but
+ * clients need all of them. */
+static int folder_is_lost(const UndoPreview *preview, const char *folder, Error **reterr) {
+        char *const files[] = { "endpoints", "user",     "password", "authority", "cacert", "cacert.pem",
+                                "cert",      "cert.pem", "key",      "key.pem",   NULL };
+
+        STRV_FOREACH (file, files) {
+                _cleanup_free_ char *path = format(DH_CLIENT_DIR "/%s/%s", folder, *file);
+                _cleanup_(free_secretp) char *text = NULL;
+                int r;
+
+                r = undo_preview_file(preview, path, PEM_SIZE_MAX, &text, reterr);
+                if (r < 0)
+                        return r;
+                if (r > 0 && !text)
+                        return 1;
+        }
+        return 0;
+}
+
+/* No Deephaven process logs in with the root client. */
+static int find_lost_clients(const UndoPreview *preview, HostFacts *facts, Error **reterr) {
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        _cleanup_strv_ char **lost = NULL;
+        int r;
+
+        r = client_folders_read(NULL, &folders, reterr);
+        if (r < 0)
+                return r;
+
+        for (const ClientFolder *f = folders.items; f < folders.items + folders.n; f++) {
+                if (streq(f->name, strrchr(DH_ROOT_CLIENT_DIR, '/') + 1))
+                        continue;
+
+                r = folder_is_lost(preview, f->name, reterr);
+                if (r < 0)
+                        return r;
+
+                if (r > 0)
+                        strv_append(&lost, f->name);
+                else if (f->endpoints.text)
+                        facts->undo_clients.some_stay = true;
+        }
+
+        facts->undo_clients.lost = pool_texts(&facts->pool, lost);
+        return 0;
+}
+
 /* An addition changes neither the certificates of a member that it finds, nor the paths in its config.yaml. */
 int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
         _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
@@ -46,6 +95,10 @@ int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
         int r;
 
         r = open_preview(c, &preview, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_lost_clients(preview, facts, reterr);
         if (r < 0 || !facts->tls)
                 return r;
 

@@ -224,6 +224,12 @@ typedef struct HostFacts {
         size_t n_covers;
         const char *firewall; /* FIREWALL_FIREWALLD or FIREWALL_UFW, if that one is active; else NULL */
 
+        struct
+        { /* of Describe with "after_undo" alone: what the undo would do to the client folders other than root's */
+                char *const *lost; /* the names of those from which it would delete a file that clients need */
+                bool some_stay;
+        } undo_clients;
+
         /* Of Examine alone. */
         char *const *journal;      /* the newest lines of dh-etcd, of a day at most */
         const JobFacts *open_jobs; /* of this host, that have not ended */

@@ -131,32 +131,60 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
 
 /* ---- now ---- */
 
-int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) {
+/* A program that writes a file again also gives it a new SELinux label, which is an extended attribute. */
+static const char *find_difference(const TreeEntry *a, const TreeEntry *b, bool exact) {
+        const char *what = tree_difference(a, b);
+
+        if (!exact && (streq(what, TREE_TIME_DIFFERS) || streq(what, TREE_XATTRS_DIFFER)))
+                return NULL;
+        return what;
+}
+
+/* Returns NULL if nothing differs. Caller frees. */
+static char *describe_difference(const TreeEntry *then, const TreeEntry *now, bool exact) {
+        const char *what;
+
+        if (!tree_is_there(then))
+                return tree_is_there(now) ? format("%s is new", now->path) : NULL;
+        if (!tree_is_there(now))
+                return format("%s no longer exists", then->path);
+
+        what = find_difference(then, now, exact);
+        return what ? format("%s differs in its %s", then->path, what) : NULL;
+}
+
+static int compare_with_host(const char *path, bool exact, char ***ret_differences, Error **reterr) {
         _cleanup_strv_ char **differences = xcalloc(1, sizeof(char *)), **roots = NULL;
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
-        int r = snapshot_load(path, &then, &roots, reterr), count = 0;
         size_t at[2] = { 0, 0 };
         const TreeEntry *a, *b;
+        int count = 0, r;
 
-        if (r >= 0)
-                r = tree_read("", roots, NULL, &now, reterr);
-        while (r >= 0 && tree_next(then, now, at, &a, &b)) {
-                const char *what = tree_is_there(a) && tree_is_there(b) ? tree_difference(a, b) : NULL;
-
-                if (!what && tree_is_there(a) == tree_is_there(b))
-                        continue;
-                if (++count > (int) SENTENCES_MAX)
-                        continue;
-                strv_appendf(&differences, "%s %s%s", (a ?: b)->path,
-                             what               ? "differs in its "
-                             : tree_is_there(a) ? "no longer exists"
-                                                : "is new",
-                             what ?: "");
-        }
+        r = snapshot_load(path, &then, &roots, reterr);
         if (r < 0)
                 return r;
+
+        r = tree_read("", roots, NULL, &now, reterr);
+        if (r < 0)
+                return r;
+
+        while (tree_next(then, now, at, &a, &b)) {
+                _cleanup_free_ char *sentence = describe_difference(a, b, exact);
+
+                if (sentence && ++count <= (int) SENTENCES_MAX)
+                        strv_append(&differences, sentence);
+        }
+
         *ret_differences = TAKE_PTR(differences);
         return count;
+}
+
+int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) {
+        return compare_with_host(path, /* exact= */ true, ret_differences, reterr);
+}
+
+int snapshot_compare_contents(const char *path, char ***ret_differences, Error **reterr) {
+        return compare_with_host(path, /* exact= */ false, ret_differences, reterr);
 }
 
 int snapshot_add_changed(const char *path, char ***paths, Error **reterr) {

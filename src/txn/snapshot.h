@@ -104,6 +104,9 @@ int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) _must
  * Returns the number of differences. */
 int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) _must_check_;
 
+/* The same, but a file with the same content, owner and mode has not changed, even if it was written again. */
+int snapshot_compare_contents(const char *path, char ***ret_differences, Error **reterr) _must_check_;
+
 /* Appends the files and links that now differ from the snapshot in more than their time, unless *paths has them. */
 int snapshot_add_changed(const char *path, char ***paths, Error **reterr) _must_check_;
 

@@ -89,7 +89,7 @@ const char *tree_difference(const TreeEntry *a, const TreeEntry *b) {
         if (a->st.st_uid != b->st.st_uid || a->st.st_gid != b->st.st_gid)
                 return "owner";
         if (!streq(a->xattrs, b->xattrs))
-                return "extended attributes";
+                return TREE_XATTRS_DIFFER;
         if (a->st.st_mtim.tv_sec != b->st.st_mtim.tv_sec || a->st.st_mtim.tv_nsec != b->st.st_mtim.tv_nsec)
                 return TREE_TIME_DIFFERS;
         return NULL;

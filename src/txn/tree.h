@@ -76,3 +76,4 @@ static inline bool tree_is_file_or_link(const TreeEntry *e) {
 /* Describes how a file or link has changed. Returns NULL for directories, and if only a time differs. */
 const char *tree_file_change(const TreeEntry *a, const TreeEntry *b);
 #define TREE_TIME_DIFFERS "modification time"
+#define TREE_XATTRS_DIFFER "extended attributes"

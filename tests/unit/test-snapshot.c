@@ -79,7 +79,7 @@ static void test_change_and_undo(void **state) {
 
         take("before", digest);
         for (const Change *c = changes; c->what; c++) {
-                _cleanup_strv_ char **differences = NULL, **none = NULL;
+                _cleanup_strv_ char **differences = NULL, **contents = NULL, **none = NULL;
                 _cleanup_free_ Error *why = NULL;
                 char changed[DIGEST_HEX_SIZE];
 
@@ -104,6 +104,11 @@ static void test_change_and_undo(void **state) {
                 if (!has_sentence(differences, c->difference))
                         print_error("%s: %s\n", c->what, differences[0]);
                 assert_true(has_sentence(differences, c->difference));
+
+                /* Writing a file again changes its time and its SELinux label. */
+                assert_int_equal(snapshot_compare_contents(in_store("before"), &contents, &why) > 0,
+                                 !strstr(c->difference, "modification time") &&
+                                         !strstr(c->difference, "extended attributes"));
 
                 made("before");
                 undo("before");

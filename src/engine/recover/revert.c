@@ -19,13 +19,33 @@
 #include "later-job.h"
 #include "undo-job.h"
 
-#define EFFECTS_MAX 3U /* in one refusal */
+#define EFFECTS_MAX 3U       /* in one refusal */
+#define DIFFERENCES_SHOWN 3U /* of one host */
 
-/* Marks the hosts that have changed since the job, and describes the first of them in *ret_changes. */
-static int find_changed_hosts(Work *w, View *v, char **ret_changes, Error **reterr) {
+static Advice *advise_removals(const Work *w) {
+        _cleanup_free_ char *removals = strv_join(w->request->nodes, " && dhetcd remove ");
+
+        return advise("To shrink the cluster and keep the current files, run", "dhetcd remove " SHELL_TEXT, removals);
+}
+
+static Error *describe_changes(const char *address, char *const *differences) {
+        _cleanup_strv_ char **shown = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        STRV_FOREACH (difference, differences)
+                if (strv_length(shown) < DIFFERENCES_SHOWN)
+                        strv_append(&shown, *difference);
+
+        list = strv_join(shown, "; ");
+        return error_new("%s has changed since the nodes were added: %s%s", address, list,
+                         strv_length(differences) > DIFFERENCES_SHOWN ? "; and more" : "");
+}
+
+/* Marks the hosts that have changed since the job. *ret_changes gets a cause for each of them. */
+static int find_changed_hosts(Work *w, View *v, Error **ret_changes, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_strv_ char **differences = NULL;
-                _cleanup_free_ char *list = NULL;
+                _cleanup_free_ Error *cause = NULL;
                 int r;
 
                 r = host_compare(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &differences, reterr);
@@ -33,11 +53,11 @@ static int find_changed_hosts(Work *w, View *v, char **ret_changes, Error **rete
                         return r;
 
                 view_host(v, h->address)->changed = differences;
-                if (!differences || *ret_changes)
+                if (!differences)
                         continue;
 
-                list = strv_join(differences, "; ");
-                *ret_changes = format("%s was changed after the node was added: %s", h->address, list);
+                cause = describe_changes(h->address, differences);
+                (void) fail_also(ret_changes, *ret_changes ? -EUCLEAN : 0, -EUCLEAN, cause);
         }
         return 0;
 }
@@ -68,7 +88,6 @@ static int gather_present(Work *w, View *v, Error **reterr) {
 /* The findings' own commands are left out: they would mend a damage that is not there yet. */
 static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) {
         _cleanup_free_ Error *effects = NULL;
-        _cleanup_free_ char *removals = NULL;
         unsigned n = 0;
 
         for (const Finding *f = findings->first; f && n < EFFECTS_MAX; f = f->next) {
@@ -82,12 +101,8 @@ static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) 
         if (!effects)
                 return 0;
 
-        removals = strv_join(w->request->nodes, " && dhetcd remove ");
-
-        return fail(
-                reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
-                later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
-                advise("To shrink the cluster and keep the current files, run", "dhetcd remove " SHELL_TEXT, removals));
+        return fail(reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
+                    later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }), advise_removals(w));
 }
 
 /* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */
@@ -150,7 +165,7 @@ static int check_members(Work *w, Error **reterr) {
 
 static int check_revertible(Work *w, bool force, Error **reterr) {
         _cleanup_json_ json_t *baseline = NULL;
-        _cleanup_free_ char *changes = NULL;
+        _cleanup_free_ Error *changes = NULL, *why = NULL;
         _cleanup_(view_done) View v = {};
         int r;
 
@@ -170,10 +185,17 @@ static int check_revertible(Work *w, bool force, Error **reterr) {
         if (r < 0)
                 return r;
 
+        r = w->lookup.hooks->check_revert(w, &v, &why);
+        if (r == -ECANCELED)
+                return r;
+        if (r < 0)
+                return fail(reterr, r, "%s", CAUSE(why, r), advise_removals(w));
+
         /* This comes last, so that --force is advised only where it would be accepted. */
         if (changes && !force)
                 return fail(reterr, -EUCLEAN, "%s%s", changes, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
-                            advise("To roll back anyway, and leave the changed files as they are",
+                            advise_removals(w),
+                            advise("Or, to roll back all files of the job except those whose content has changed",
                                    "dhetcd rollback --force %s", w->job));
 
         forecast_learn(w, &v);

@@ -34,7 +34,7 @@ int compare_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_strv_ char **differences = NULL;
         int r;
 
-        r = snapshot_compare(path, &differences, reterr);
+        r = snapshot_compare_contents(path, &differences, reterr);
         if (r < 0)
                 return r;
 
