@@ -41,6 +41,7 @@ and locks nothing. A backup has the ID of its job, but can be restored without t
 
 *dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. It can be enabled on every member,
 because a host makes no backup, and sends no notification, if another has just made one. A former member makes none, and reports that once.
+A member without the etcd root client leaves the backup to the others, and fails only if no reachable member has that client.
 
 . *save* and *prove* create and verify the backup. If that fails, no verified backup is deleted.
 . *copy* sends it to as many other members as *Copies=* specifies. A host that is off or short of space is skipped

@@ -16,6 +16,9 @@ means that something is likely to stop working, or could not be checked. A _note
 
 On a former member, the doctor does not check the cluster. It reports only a split, and what that host has left unfinished.
 
+On a member without the etcd root client, it checks only the hosts, and names a member that can check etcd. If that member
+has the doctor timer, the timer on this host reports nothing.
+
 To run the doctor every hour, see *dhetcd-monitor*(8).
 
 # OPTIONS

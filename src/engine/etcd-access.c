@@ -8,7 +8,7 @@
 #include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
 #include "deephaven/clients/membership.h"
-#include "deephaven/installation-host.h"
+#include "root-client-holder.h"
 #include "work.h"
 #include "basic/problem.h"
 
@@ -90,11 +90,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) {
                         return fail_prefix(reterr, r, "%s", w->config->etcd_ca_file);
         }
         if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
-                return fail(reterr, -ENOENT, "this host has no etcd root client: %s does not exist", DH_ROOT_CLIENT_DIR,
-                            advise_text("Start the job on a host that has this directory, usually an etcd member"),
-                            facts->cluster_id ? advise("To restore the directory on this member, see the output of",
-                                                       "dhetcd doctor")
-                                              : advise_separate_installer());
+                return root_client_refuse(w, facts, reterr);
 
         free(w->access.cluster_id);
         w->access.cluster_id = copy_or_null(facts->cluster_id);

@@ -12,6 +12,7 @@
 typedef struct EtcdAccess {
         char *cluster_id; /* the vendor's, of this host's member; NULL: it has none */
         json_t *asked;    /* { HOST: { "until": CLOCK_BOOTTIME, "error": s } }: who was asked for a certificate */
+        bool is_doctor;   /* a missing root client becomes a finding, so its error needs no advice */
 } EtcdAccess;
 
 void etcd_access_done(EtcdAccess *access);

@@ -212,6 +212,7 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
 
         v->now = now_real();
         v->job.id = w->job;
+        w->access.is_doctor = true;
         r = view_gather_cluster(w, &own, v, &why);
         if (r == -ECANCELED || !host_facts_known(&own))
                 return fail_with(reterr, r, why);

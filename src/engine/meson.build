@@ -20,6 +20,7 @@ engine_sources = files(
   'request.c',
   'resolve.c',
   'retry.c',
+  'root-client-holder.c',
   'roster-file.c',
   'roster.c',
   'window.c',

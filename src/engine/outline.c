@@ -91,26 +91,22 @@ void outline_add_urls(Work *w, const Host *node, json_t *values) {
 
 /* ---- after it ---- */
 
-/* A folder stands for its files. The vendor gives the root client to some hosts only. */
 static char *list_entries(char **keys) {
-        _cleanup_strv_ char **shown = NULL;
         _cleanup_free_ char *list = NULL;
 
-        strv_sort(keys);
-        STRV_FOREACH (key, keys)
-                if (!strv_covers(shown, *key) &&
-                    !(path_is_below(*key, DH_ROOT_CLIENT_DIR) && strv_contains(keys, DH_ROOT_CLIENT_DIR)))
-                        strv_append(&shown, *key);
-        if (!shown)
+        if (!keys)
                 return NULL;
 
-        list = strv_join(shown, ", ");
+        strv_sort(keys);
+        list = strv_join(keys, ", ");
         return text_limit(list, LIST_SIZE_MAX, /* printable= */ true);
 }
 
-/* Members collect copies such as endpoints.bak. Files that their settings name are passed on with the settings. */
-static bool is_worth_having(const char *key) {
-        return *key != '/' || is_drop_in(key) || (path_is_below(key, DH_CLIENT_DIR) && !strchr(key, '.'));
+/* Only the settings of config.yaml and the drop-ins of the unit are compared. The installer decides which client
+ * directories a host gets, and a file beside config.yaml may belong to one member. The files that config.yaml names are
+ * passed on and compared with the settings. */
+static bool is_setting(const char *key) {
+        return *key != '/';
 }
 
 char *outline_list_missing(Work *w) {
@@ -121,9 +117,9 @@ char *outline_list_missing(Work *w) {
 
         FOREACH_HOST (node, w, HOSTS_NEW)
                 json_object_foreach (common, key, value)
-                        if (node->facts.has_config && node->facts.outline && is_worth_having(key) &&
+                        if (node->facts.has_config && node->facts.outline && (is_setting(key) || is_drop_in(key)) &&
                             !json_equal(value, json_object_get(node->facts.outline, key)))
-                                strv_append(&keys, key);
+                                strv_append_once(&keys, key);
         return list_entries(keys);
 }
 
@@ -141,8 +137,7 @@ char *outline_list_extra(Work *w) {
 
         FOREACH_HOST (node, w, HOSTS_NEW)
                 json_object_foreach ((json_t *) node->facts.outline, key, value)
-                        if (!path_is_below(key, "/etc/systemd") && !strstr(key, DH_ETCD_LATEST "/shared.") &&
-                            !a_member_may_have(w, key))
-                                strv_append(&keys, key);
+                        if (is_setting(key) && !a_member_may_have(w, key))
+                                strv_append_once(&keys, key);
         return list_entries(keys);
 }

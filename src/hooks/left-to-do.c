@@ -13,6 +13,7 @@
 #include "engine/preview.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
+#include "inspect/root-client.h"
 #include "inspect/unattended.h"
 #include "services/restarts.h"
 #include "site/job-site.h"
@@ -25,13 +26,14 @@ static void add_differences(Work *w, Tasks *tasks) {
 
         if (missing)
                 tasks_add(tasks, "nodes-lack",
-                          format("A new node lacks files or config.yaml settings that all existing members have. Copy "
+                          format("A new node lacks config.yaml settings or unit drop-ins that all existing members "
+                                 "have. Add "
                                  "those that it needs: %s",
                                  missing),
                           NULL);
         if (extra)
                 tasks_add(tasks, "members-lack",
-                          format("A new node has files or config.yaml settings that the existing members lack. Copy "
+                          format("A new node has config.yaml settings that the existing members lack. Add "
                                  "those that they need: %s",
                                  extra),
                           NULL);
@@ -68,6 +70,38 @@ static void former_timers_add_task(Work *w, Tasks *left) {
                      format("systemctl enable --now %s", timers));
 }
 
+/* The installer may withhold the root client from the members that are query nodes. */
+static void root_client_add_tasks(Work *w, Tasks *left) {
+        _cleanup_(root_client_census_done) RootClientCensus census = {};
+        const RootClientSteps *steps;
+
+        if (txn_is_back(w->transaction))
+                return;
+
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+
+                if (host_leaves(h))
+                        continue;
+                if (h->reach == REACH_SILENT || host_examine(h->client, CALL_TIMEOUT, &facts, NULL) < 0)
+                        return;
+
+                root_client_census_add(&census, h->address, &facts);
+        }
+
+        steps = root_client_census_steps(&census);
+        if (!steps)
+                return;
+
+        tasks_add_on(left, steps->first.host, "root-client",
+                     format("Optional: only %s has the etcd root client, so no other member can run a job. %s",
+                            census.holder, steps->first.text),
+                     xstrdup(steps->first.command));
+        if (steps->then.command)
+                tasks_add_on(left, steps->then.host, "root-client", xstrdup(steps->then.text),
+                             xstrdup(steps->then.command));
+}
+
 /* This also revokes the ssh key of a member that the job has removed. */
 static void list_further_tasks(Work *w, char *const *members, bool complete, Tasks *tasks) {
         bool changed = complete && job_has_changed_members(w), back = txn_is_back(w->transaction);
@@ -83,6 +117,7 @@ static void list_further_tasks(Work *w, char *const *members, bool complete, Tas
 
         if (changed) {
                 former_timers_add_task(w, tasks);
+                root_client_add_tasks(w, tasks);
                 former_access_end(w, members, tasks);
         }
 

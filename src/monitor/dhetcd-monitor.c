@@ -79,6 +79,24 @@ static int ask_doctor(sd_bus *bus, DoctorAnswer *ret, Error **reterr) {
         }
 }
 
+static bool is_left_to_another_member(const DoctorAnswer *answer) {
+        FOREACH_ITEM (f, answer, findings)
+                if (streq(f->id, "root-client-missing") && streq(f->subject, FINDING_LEFT_TO_HOLDER))
+                        return true;
+        return false;
+}
+
+/* The doctor of another member examines this host too, and reports for the whole cluster. */
+static int leave_to_another_member(sd_bus *bus, const Config *config) {
+        puts("This member has no etcd root client, and leaves the checks to a member that has it.");
+        textfile_publish(bus, config->textfile_directory, "dhetcd-doctor.prom", "");
+
+        /* If this host has to report again, its findings are news. */
+        (void) (unlink_durable(REPORTED_SPARE_FILE) < 0);
+        (void) (unlink_durable(REPORTED_FILE) < 0);
+        return 0;
+}
+
 static int monitor_doctor(sd_bus *bus, const Config *config, Error **reterr) {
         _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
         _cleanup_free_ char *metrics = NULL;
@@ -86,6 +104,8 @@ static int monitor_doctor(sd_bus *bus, const Config *config, Error **reterr) {
         int r;
 
         r = ask_doctor(bus, &answer, &why);
+        if (is_left_to_another_member(&answer))
+                return leave_to_another_member(bus, config);
         if (doctor_ran_on_former_member(&answer)) { /* Its figures would raise alerts about the cluster. */
                 answer.cluster = NULL;
                 answer.figures = NULL;

@@ -32,3 +32,6 @@ typedef struct FindingRecord {
         size_t n_next_steps, n_give_up_steps;
 } FindingRecord;
 DECLARE_RECORD(FindingRecord, finding_record);
+
+/* The subject of root-client-missing if a member with the root client runs the doctor regularly. */
+#define FINDING_LEFT_TO_HOLDER "checked elsewhere"

@@ -251,6 +251,7 @@ typedef struct HostFacts {
         LoginFacts *logins;
         size_t n_logins;
         char *const *root_client_lacks; /* of endpoints, user, password */
+        const char *root_client_backup; /* if it lacks any: the newest configuration.tar here that has them, or NULL */
         const CertificateFacts *authority_files;
         size_t n_authority_files;
 } HostFacts;

@@ -17,6 +17,7 @@
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
 
 /* The result of a nightly backup job on a former member. */
+#define NIGHT_WITHOUT_ROOT_CLIENT "this host has no etcd root client, and leaves the backup to the members that have it"
 #define NIGHT_OF_FORMER_MEMBER "this host is no longer a member, so its timer makes no nightly backup"
 
 /* The first line of a job's summary in the journal. */

@@ -108,7 +108,7 @@ static const struct {
           "client/root/password",
           "unpackage-client",
           false,
-          { { F "root_client_lacks", "['password']" } } },
+          { { F "root_client_lacks", "['password']" }, { F "package_digest", "'abc'" } } },
         { "cluster-silent",
           NULL,
           "refused",

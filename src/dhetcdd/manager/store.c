@@ -33,7 +33,8 @@ static void update_metrics(const JobStore *s, const Job *changed) {
         text = metrics_format(&s->queue, s->dir, BACKUP_STORE(config));
         textfile_publish(s->bus, config->textfile_directory, METRICS_FILE, text);
         /* This also withdraws the result of an earlier night. */
-        if (streq(changed->record.text, NIGHT_OF_FORMER_MEMBER))
+        if (streq(changed->record.text, NIGHT_OF_FORMER_MEMBER) ||
+            streq(changed->record.text, NIGHT_WITHOUT_ROOT_CLIENT))
                 textfile_publish(s->bus, config->textfile_directory, BACKUP_METRICS_FILE, "");
         else if (changed->kind->is_backup && !job_state_is_open(changed->state))
                 textfile_publish_backup_result(s->bus, config->textfile_directory, changed->state == JOB_SUCCEEDED);

@@ -15,6 +15,7 @@
 #include "deephaven/yaml/config-yaml.h"
 #include "describe.h"
 #include "disk/add-timer.h"
+#include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "disk/data-owner.h"
 #include "disk/login-keys.h"
@@ -208,7 +209,23 @@ static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
 
 /* ---- the rest ---- */
 
-static void add_root_client(HostFacts *facts) {
+static bool has_root_client(const StoredBackup *stored) {
+        _cleanup_(backup_freep) Backup *b = NULL;
+
+        if (stored->stray || !stored->has_configuration || !backup_is_good(&stored->about))
+                return false;
+        return backup_open(stored->path, &b, NULL) >= 0 && json_object_get(b->manifest.clients, "root");
+}
+
+/* Returns the configuration.tar of the newest backup with the root client, or NULL. Caller frees. */
+static char *find_root_client_backup(const StoredBackups *all) {
+        for (size_t i = all->n_items; i > 0; i--)
+                if (has_root_client(all->items + i - 1))
+                        return backup_path_beside(all->items[i - 1].path, BACKUP_CONFIGURATION);
+        return NULL;
+}
+
+static void add_root_client(HostFacts *facts, const StoredBackups *backups) {
         static const char *const files[] = { "endpoints", "user", "password" };
         _cleanup_strv_ char **lacks = NULL;
 
@@ -219,6 +236,8 @@ static void add_root_client(HostFacts *facts) {
                         strv_append(&lacks, files[i]);
         }
         facts->root_client_lacks = pool_texts(&facts->pool, lacks);
+        if (lacks)
+                facts->root_client_backup = pool_take(&facts->pool, find_root_client_backup(backups));
 }
 
 static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
@@ -291,7 +310,7 @@ int examine_run(const Call *c, json_t **ret, Error **reterr) {
                 return r;
 
         add_logins(&facts);
-        add_root_client(&facts);
+        add_root_client(&facts, &backups);
         (void) (client_dates_find(DH_CLIENT_DIR, &facts) < 0);
         facts.authority_files =
                 describe_certificates(&facts.pool, config ? config->peer.trusted_ca_file : NULL,

@@ -5,13 +5,12 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
-#include "deephaven/installation-host.h"
 #include "deephaven/installer.h"
 #include "deephaven/vendor-scripts.h"
+#include "inspect/root-client.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
 
-#define ROOT_CLIENT_FILES 3U /* endpoints, user, password */
 #define CLOCK_AHEAD_MAX ((int64_t) (60 * USEC_PER_SEC))
 #define CLOCK_BEHIND_MAX ((int64_t) (10 * USEC_PER_SEC)) /* etcd tolerates this at its start */
 
@@ -173,43 +172,9 @@ void check_clock(Examiner *e, const ViewHost *h) {
                             -seconds, advice_of(advice));
 }
 
-static bool is_outside_cluster(const View *v, const ViewHost *h) {
+bool host_is_outside_cluster(const View *v, const ViewHost *h) {
         return h->this_host && h->role != ROLE_JOINING && !view_member_at(v, h->address) && !h->facts.cluster_id &&
-               strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES;
-}
-
-void check_root_client(Examiner *e, const ViewHost *h) {
-        const char *file = h->facts.root_client_lacks ? h->facts.root_client_lacks[0] : NULL, *source = NULL;
-        const ViewMember *m = view_member_at(e->view, h->address);
-        Finding *f;
-
-        if (!file || !(h->this_host || (m && !member_never_started(m))))
-                return;
-
-        /* The vendor gives query nodes no root client, and only the host that asks etcd needs one. */
-        if (!h->this_host && strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES)
-                return;
-
-        f = finding_add(e, h->address, NULL, "%s/%s does not exist", DH_ROOT_CLIENT_DIR, file);
-        /* A host that is not a member should not get etcd's root password. */
-        if (is_outside_cluster(e->view, h)) {
-                finding_command(f, NULL, "ssh MEMBER sudo dhetcd doctor",
-                                advise_text("this host is not a member, and does not need the root client"),
-                                advise_separate_installer());
-                return;
-        }
-
-        /* The packager would unpack no root client on a query node. */
-        FOREACH_VIEW_HOST (other, e->view)
-                if (host_facts_known(&other->facts) && strv_length(other->facts.root_client_lacks) == 0)
-                        source = other->address;
-
-        if (h->facts.package_digest && !(source && strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES))
-                finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
-                                DH_CONFIG_PACKAGER);
-        else
-                finding_command(f, h->address, "ssh root@%s tar -C %s -c root | tar -C %s -xp", source ?: "MEMBER",
-                                DH_CLIENT_DIR, DH_CLIENT_DIR, advise_text("or run dhetcd on that host instead"));
+               host_is_without_root_client(&h->facts);
 }
 
 /* ---- DH_ADMIN_USER ---- */
@@ -219,7 +184,7 @@ void check_admin_unset(Examiner *e, const ViewHost *h) {
 
         if (!h->admin_error || view_awaits_installer(e->view, h))
                 return;
-        if (is_outside_cluster(e->view, h) && !host_has_deephaven(&h->facts)) /* as on an installation host */
+        if (host_is_outside_cluster(e->view, h) && !host_has_deephaven(&h->facts)) /* as on an installation host */
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", h->admin_error);

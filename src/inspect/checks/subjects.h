@@ -42,10 +42,11 @@ HostCheck check_disk_too_slow, check_disk_slow, check_disk_unwritable, check_dis
 
 /* hosts.c */
 ClusterCheck check_host_silent, check_etcd_missing;
-HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_root_client, check_admin_unset,
-        check_admin_differs, check_lock_left, check_lock_unknown, check_job_stuck, check_job_open, check_survey_failed;
+HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_admin_unset, check_admin_differs, check_lock_left,
+        check_lock_unknown, check_job_stuck, check_job_open, check_survey_failed;
 /* Returns whether another job has not ended, or a host is locked by one that nobody here knows. */
 bool a_job_may_be_at_work(const View *v);
+bool host_is_outside_cluster(const View *v, const ViewHost *h); /* as an installation host is */
 /* Adds a finding of a row "not-checked". */
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why);
 
@@ -114,6 +115,10 @@ MemberCheck check_version_too_old;
 ClusterCheck check_processes, check_processes_unknown;
 HostCheck check_installation, check_installer_dir, check_installer_dir_unknown, check_installer_cnf;
 HostCheck check_installer_temporary;
+
+/* root-client.c */
+HostCheck check_root_client, check_root_client_elsewhere;
+ClusterCheck check_root_client_single;
 
 /* running-clients.c */
 ClusterCheck check_clients_behind, check_clients_cut_off, check_clients_at_risk;

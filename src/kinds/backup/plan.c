@@ -5,9 +5,11 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
+#include "basic/fs.h"
 #include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
 #include "engine/notes.h"
+#include "engine/root-client-holder.h"
 #include "engine/steps/backup.h"
 #include "engine/steps/skeleton.h"
 #include "night.h"
@@ -29,10 +31,34 @@ static int skip_night_on_former_member(Work *w, Error **reterr) {
         return note_summary(w, reterr, NIGHT_OF_FORMER_MEMBER);
 }
 
+/* If no reachable member has the root client, nobody can make the backup, and the job fails. */
+static int leave_night_to_holder(Work *w, const HostFacts *own, Error **reterr) {
+        RootClientHolder holder;
+        int r;
+
+        r = root_client_find_holder(w, own, &holder);
+        if (r < 0)
+                return r;
+        if (r == 0)
+                return root_client_refuse(w, own, reterr);
+
+        if (!holder.backs_up)
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "No reachable member that has the root client makes nightly backups",
+                           advise_on(holder.address, "Run", "systemctl enable --now dhetcd-backup.timer"));
+
+        w->needless = "this host has no root client";
+        return note_summary(w, reterr, NIGHT_WITHOUT_ROOT_CLIENT);
+}
+
 static int list_members(Work *w, Examined *x, Error **reterr) {
         /* A former member may be unable to reach the cluster, which is no failure of the backups. */
         if (is_nightly(w) && x->own.left_by && !streq(x->own.unit.active_state, "active"))
                 return skip_night_on_former_member(w, reterr);
+
+        if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
+                return is_nightly(w) ? leave_night_to_holder(w, &x->own, reterr)
+                                     : root_client_refuse(w, &x->own, reterr);
 
         return cluster_persist(w, try_list, x, reterr);
 }

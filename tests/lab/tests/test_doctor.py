@@ -153,14 +153,14 @@ class Doctor(DoctorCase):
         self.assertIn("daemon", found["admin-user-differs"]["evidence"])
 
     def test_c_root_client(self):
-        for host, ids in (("dh2", set()), ("dh1", {"root-client-missing"})):  # a query node has none
+        for host, status in (("dh2", SUCCEEDED), ("dh1", FOUND)):  # a query node has none
             self.lab.exec(host, ["mv", f"{CLIENT}/root", "/root/client"])
             try:
-                found = self.examine(FOUND if ids else SUCCEEDED)
+                found = self.examine(status)
             finally:
                 self.lab.exec(host, ["mv", "/root/client", f"{CLIENT}/root"])
-            self.assertEqual(set(found), ids)
-        self.assertIn(f"ssh root@{address(2)} tar", found["root-client-missing"]["command"])
+            self.assertEqual(set(found) - {"root-client-single"}, {"root-client-missing"} if status else set())
+        self.assertEqual(found["root-client-missing"]["where"], address(2))
 
     def test_c_host_silent(self):
         with self.file("dh2", "/root/.ssh/authorized_keys", None):
