@@ -232,8 +232,8 @@ and *partial*?. *recover --all* prints an array of jobs, *cancel* the ID as *job
 
 *members*[]
 	*id*, *name*, *address*, *peer_url*, *endpoint*, *role*, *health*, *answers* and *error*. The role is "leader", "follower",
-	"learner", "voter" or "?". The health is "healthy", "lagging", "alarm", "no leader", "no answer", "not started" or "other
-	member". A member that answers also has *version*, *db_size*, *db_size_in_use*, *raft_term*, *raft_index*,
+	"learner", "voter" or "?". The health is "healthy", "lagging", "alarm", "no leader", "no answer", "not started", "other
+	member", or "not checked" if its certificate cannot be verified while its host is unreachable. A member that answers also has *version*, *db_size*, *db_size_in_use*, *raft_term*, *raft_index*,
 	*raft_applied_index*, *raft_lag*, *leader* and *certificate_expires_usec*.
 
 *clients_behind*[]?

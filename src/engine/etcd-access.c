@@ -103,7 +103,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) {
 /* ---- a member whose certificate is not known yet ---- */
 
 /* ssh vouches for the host, and root there for the member's files. */
-static int fetch_certificate(Work *w, const char *name, Error **reterr) {
+static int fetch_certificate(Work *w, const char *name, bool *ret_answered, Error **reterr) {
         const char *cluster_id = w->roster.cluster_id ?: w->access.cluster_id;
         _cleanup_(host_client_freep) HostClient *client = NULL;
         _cleanup_certificates_ Certificates list = {};
@@ -114,6 +114,7 @@ static int fetch_certificate(Work *w, const char *name, Error **reterr) {
 
         client = work_new_client(w, host, streq(name, "localhost") || address_is_local(host) > 0);
         r = host_describe(client, CALL_TIMEOUT, &facts, reterr);
+        *ret_answered = r >= 0;
         if (r < 0)
                 return r;
         if (cluster_id && !streq(facts.cluster_id, cluster_id))
@@ -159,8 +160,9 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
         if (!last || now_boot() >= (uint64_t) json_get_integer(last, "until", 0)) {
                 json_t *error = NULL;
                 uint64_t until;
+                bool answered;
 
-                r = fetch_certificate(w, host, &why);
+                r = fetch_certificate(w, host, &answered, &why);
                 if (r == -ECANCELED)
                         return r;
                 if (r < 0)
@@ -169,8 +171,9 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
                 until = now_boot() + ASK_AGAIN_USEC;
                 if (!w->access.asked)
                         w->access.asked = json_object();
-                json_object_set_new_nocheck(w->access.asked, host,
-                                            json_pack("{sI so*}", "until", (json_int_t) until, "error", error));
+                json_object_set_new_nocheck(
+                        w->access.asked, host,
+                        json_pack("{sI sb so*}", "until", (json_int_t) until, "silent", !answered, "error", error));
                 last = json_object_get(w->access.asked, host);
         }
         if (!json_object_get(last, "error"))
@@ -183,6 +186,18 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
         return fail(reterr, -ENOKEY, "the member's own certificate could not be fetched from its host (%s)", &cause,
                     advise_text("Make that host reachable, or name the member's CA as CAFile= in "
                                 "/etc/dhetcd/dhetcd.conf, section [etcd]"));
+}
+
+bool work_lacks_certificate(const Work *w, const char *endpoint) {
+        char host[HOST_MAX];
+        const json_t *last;
+        uint16_t port;
+
+        if (!endpoint || host_from_url(endpoint, host, &port) < 0)
+                return false;
+
+        last = json_object_get(w->access.asked, host);
+        return json_is_true(json_object_get(last, "silent"));
 }
 
 /* ---- the root client ---- */

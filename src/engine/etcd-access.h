@@ -11,7 +11,7 @@
 
 typedef struct EtcdAccess {
         char *cluster_id; /* the vendor's, of this host's member; NULL: it has none */
-        json_t *asked;    /* { HOST: { "until": CLOCK_BOOTTIME, "error": s } }: who was asked for a certificate */
+        json_t *asked;    /* { HOST: { "until": CLOCK_BOOTTIME, "silent": b, "error": {…} } }: who was asked */
         bool is_doctor;   /* a missing root client becomes a finding, so its error needs no advice */
 } EtcdAccess;
 
@@ -24,6 +24,9 @@ char *work_trust_path(const Work *w);
 
 /* Trusts CAFile=, and the member of this host, whose facts these are. */
 int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) _must_check_;
+
+/* Returns whether the endpoint has shown an unknown certificate, and its host did not answer when it was last asked. */
+bool work_lacks_certificate(const Work *w, const char *endpoint);
 
 /* (Re)makes the etcd client with the root client's user and password. */
 int work_open_etcd(Work *w, Error **reterr) _must_check_;

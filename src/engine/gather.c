@@ -37,8 +37,14 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
         return 0;
 }
 
+/* With a certificate for each server, only the member's host can vouch for the one that its etcd shows. */
+static void mark_unverified(const Work *w, ViewMember *m) {
+        m->unverified = m->certificate_refused && work_lacks_certificate(w, m->endpoint);
+}
+
 int view_query_members(Work *w, View *v) {
         uint64_t dead = etcd_id_from_text(NOTES(w, engine_notes).dead_member);
+        int r;
 
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *h = work_find_member(w, m->id);
@@ -48,11 +54,21 @@ int view_query_members(Work *w, View *v) {
                 else /* A job has no roster while its first installer step runs. */
                         m->skipped = dead != 0 && m->id == dead;
         }
-        return inspect_members(INSPECTOR(w), v);
+
+        r = inspect_members(INSPECTOR(w), v);
+        if (r < 0)
+                return r;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                mark_unverified(w, m);
+        return r;
 }
 
 int view_query_member(Work *w, View *v, ViewMember *m) {
-        return inspect_member(INSPECTOR(w), v, m);
+        int r = inspect_member(INSPECTOR(w), v, m);
+
+        mark_unverified(w, m);
+        return r;
 }
 
 int view_query_metrics(Work *w, View *v) {

@@ -298,6 +298,7 @@ int inspect_member(const Inspector *in, View *v, ViewMember *m) {
         free(TAKE_PTR(m->error));
 
         m->health = MEMBER_NO_ANSWER;
+        m->certificate_refused = false;
 
         if (v->cluster.source != LIST_OF_QUORUM) {
                 r = inspect_liveness(in, m, /* try_peer_port= */ true);
@@ -308,6 +309,7 @@ int inspect_member(const Inspector *in, View *v, ViewMember *m) {
         r = etcd_status(in->etcd, m->endpoint, timeout_after(in, m->sign), &m->status, &m->error);
         if (r == -ECANCELED)
                 return r;
+        m->certificate_refused = r == -EKEYREJECTED;
         if (v->cluster.source == LIST_OF_QUORUM)
                 m->silent = r < 0 && r != -EHOSTDOWN && etcd_error_is_transient(r);
         if (r < 0) {

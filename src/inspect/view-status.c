@@ -13,13 +13,20 @@ static const char *role_of(const View *v, const ViewMember *m) {
         return v->cluster.leader != 0 && m->status.member_id == v->cluster.leader ? "leader" : "follower";
 }
 
-static void describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
-        const char *silence = m->error ? m->error->text : NULL;
+static const char *health_of(const ViewMember *m) {
         static const char *const healths[] = {
                 [MEMBER_NOT_STARTED] = "not started", [MEMBER_NO_ANSWER] = "no answer", [MEMBER_OTHER] = "other member",
                 [MEMBER_NO_LEADER] = "no leader",     [MEMBER_ALARM] = "alarm",         [MEMBER_LAGGING] = "lagging",
                 [MEMBER_HEALTHY] = "healthy",
         };
+
+        if (m->unverified)
+                return HEALTH_NOT_CHECKED;
+        return healths[member_runs_without_status(m) ? MEMBER_NO_LEADER : m->health];
+}
+
+static void describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
+        const char *silence = m->error ? m->error->text : NULL;
         const EtcdStatus *s = &m->status;
         MemberFigures *figures;
 
@@ -30,7 +37,7 @@ static void describe_member(const View *v, const ViewMember *m, Pool **pool, Mem
                 .peer_url = pool_text(pool, m->peer_url),
                 .endpoint = pool_text(pool, m->endpoint),
                 .role = role_of(v, m),
-                .health = healths[member_runs_without_status(m) ? MEMBER_NO_LEADER : m->health],
+                .health = health_of(m),
                 .answers = member_answers(m),
                 .error = pool_text(pool, member_answers(m) ? s->errors : silence),
         };

@@ -78,7 +78,9 @@ typedef struct ViewMember {
         MemberHealth health;
         EtcdStatus status; /* valid if it answers */
         uint64_t lag;
-        bool silent;     /* nothing at all answers there */
+        bool silent;              /* nothing at all answers there */
+        bool certificate_refused; /* a server answers there, but the TLS handshake fails */
+        bool unverified; /* that is because only its host could vouch for its certificate, and is unreachable */
         Error *error;    /* why it does not answer */
         MemberSign sign; /* asked only where no quorum gave the member list */
 

@@ -46,3 +46,6 @@ typedef struct ClusterStatus {
         size_t n_clients_behind;
 } ClusterStatus;
 DECLARE_RECORD(ClusterStatus, cluster_status);
+
+/* The health of a member that accepts connections, but whose certificate cannot be verified at the moment. */
+#define HEALTH_NOT_CHECKED "not checked"

@@ -110,7 +110,7 @@ static int find_members(Action *a, sd_bus *bus, Error **reterr) {
                 if (member->address && address_check(member->address) >= 0)
                         s->members[s->n_members++] = (SetupPeer){
                                 .address = pool_strdup(&a->answer.pool, member->address),
-                                .dead = !member->answers,
+                                .dead = !member->answers && !streq(member->health, HEALTH_NOT_CHECKED),
                         };
                 else
                         action_note(a, "The member %s has no address, and is left out.", SHORT(member->name ?: "?"));

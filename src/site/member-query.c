@@ -56,7 +56,8 @@ int cluster_query_status(Work *w, ClusterStatus *ret) {
 }
 
 bool member_is_seen_down(Work *w, const MemberStatus *member) {
-        if (member->answers || streq(member->health, "no leader") || !member->peer_url)
+        if (member->answers || streq(member->health, "no leader") || streq(member->health, HEALTH_NOT_CHECKED) ||
+            !member->peer_url)
                 return false;
 
         /* A firewall may block only this host's connections to the client port. */

@@ -108,7 +108,7 @@ static const struct {
           "client/root/password",
           "unpackage-client",
           false,
-          { { F "root_client_lacks", "['password']" }, { F "package_digest", "'abc'" } } },
+          { { F "root_client_lacks", "['password']" } } },
         { "cluster-silent",
           NULL,
           "refused",
@@ -1502,6 +1502,10 @@ static void test_installer_and_etcd(void **state) {
                   "remove the schedule",
                   MOMENT_DOCTOR,
                   { { "installer_temporary", "'/tmp/i'" }, { "installer_scheduled", "true" } } },
+                { "not-checked",
+                  "accepts connections",
+                  MOMENT_DOCTOR,
+                  { { M "health", "'no answer'" }, { M "unverified", "true" } } },
                 { "installer-dir", "cannot be used: gone", MOMENT_DOCTOR, { { "installer_unusable", "'gone'" } } },
                 { "installer-dir", "setup --installer-dir=", MOMENT_DOCTOR, { { "installer_unusable", "'older'" } } },
                 { "not-checked",
@@ -1513,6 +1517,45 @@ static void test_installer_and_etcd(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 _cleanup_free_ char *said = messages_of(rows[i].id, rows[i].moment, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
+static void test_root_client_on_one_member(void **state) {
+        static const char all[] = "['endpoints','user','password']", copies[] = "{'copies_wanted':2}";
+        static const struct {
+                const char *id, *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "root-client-single", NULL, {} },
+                { "root-client-missing", NULL, { { F "root_client_lacks", all } } },
+                { "root-client-single",
+                  "dhetcd backup --nightly",
+                  { { F "root_client_lacks", all }, { "hosts.0.facts.nights", copies } } },
+                { "root-client-single",
+                  "on 10.0.0.2: tar -xpf /b/c.tar",
+                  { { F "root_client_lacks", all }, { F "root_client_backup", "'/b/c.tar'" } } },
+                { "root-client-single", "ssh root@10.0.0.2 tar", { { F "root_client_lacks", all } } },
+                { "root-client-missing", "on 10.0.0.2: dhetcd doctor", { { "hosts.0.facts.root_client_lacks", all } } },
+                { "root-client-single",
+                  NULL,
+                  { { "hosts.0.facts.root_client_lacks", all },
+                    { "hosts.1.facts", "null" },
+                    { "hosts.1.error", "'off'" } } },
+                { "root-client-missing",
+                  "tar -xpf /b/c.tar",
+                  { { "hosts.0.facts.root_client_lacks", all },
+                    { "hosts.0.facts.root_client_backup", "'/b/c.tar'" },
+                    { "hosts.1.facts", "null" },
+                    { "hosts.1.error", "'off'" } } },
+                { "root-client-missing",
+                  "dh_etcd_config.tgz",
+                  { { "hosts.0.facts.root_client_lacks", all }, { F "root_client_lacks", all } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of(rows[i].id, MOMENT_DOCTOR, rows[i].set);
 
                 assert_refusal(i, said, rows[i].words);
         }
@@ -2227,6 +2270,7 @@ int main(void) {
                 cmocka_unit_test(test_timer_of_leaving_member),
                 cmocka_unit_test(test_timers_that_leave),
                 cmocka_unit_test(test_installer_and_etcd),
+                cmocka_unit_test(test_root_client_on_one_member),
                 cmocka_unit_test(test_own_member_is_replaced_elsewhere),
                 cmocka_unit_test(test_refusal_repeats_the_request),
                 cmocka_unit_test(test_living_member_is_not_replaced),

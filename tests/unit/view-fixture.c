@@ -136,7 +136,8 @@ static void read_member(const json_t *entry, ViewMember *m) {
                 .metrics.size = (uint64_t) json_get_integer(entry, "db_size", 1000),
                 .metrics.n_active_peers = json_array_size(peers),
         };
-        m->silent = m->health == MEMBER_NO_ANSWER;
+        m->unverified = json_is_true(json_object_get(entry, "unverified"));
+        m->silent = m->health == MEMBER_NO_ANSWER && !m->unverified;
         for (size_t i = 0; i < json_array_size(peers); i++)
                 m->metrics.active_peers[i] = (uint64_t) json_integer_value(json_array_get(peers, i));
         snprintf(m->address, sizeof(m->address), "%s", json_get_string(entry, "address") ?: "");

@@ -90,6 +90,11 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
                 puts("it tolerates no failure.");
         else
                 printf("it tolerates %lld failure%s.\n", (long long) tolerance, tolerance > 1 ? "s" : "");
+        FOREACH_ITEM (member, cluster, members)
+                if (streq(member->health, HEALTH_NOT_CHECKED))
+                        print_clean_line(stdout,
+                                         "%s could not be checked, so it is not counted, but it may be healthy.",
+                                         member->address ?: "A member");
         if (some_are_apart(cluster))
                 puts("Some members are not connected to each other; see \"dhetcd doctor\".");
         STRV_FOREACH (url, cluster->foreign_endpoints)

@@ -377,7 +377,7 @@ void check_dead_learner(Examiner *e, const ViewMember *m, const HostFacts *facts
         bool never = member_never_started(m);
         Finding *f;
 
-        if (!m->learner || member_answers(m) || member_runs_without_status(m))
+        if (!m->learner || member_answers(m) || member_runs_without_status(m) || m->unverified)
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " is a learner that %s%s", m->id,
@@ -489,7 +489,7 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         Finding *f;
 
         if (m->learner || member_answers(m) || member_runs_without_status(m) || member_never_started(m) ||
-            is_nowhere(facts))
+            is_nowhere(facts) || m->unverified)
                 return;
         if (e->moment == MOMENT_DOCTOR && host_data_is_damaged(facts))
                 return;
@@ -521,6 +521,12 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
         else
                 finding_command(f, m->address, "journalctl -eu %s", DH_ETCD_UNIT);
+}
+
+/* Such a member may be perfectly healthy, so nothing here suggests removing it. */
+void check_member_unverified(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        if (m->unverified)
+                add_unchecked(e, m->address, "its etcd, which accepts connections,", CAUSE(m->error, -ENOKEY));
 }
 
 /* Without a quorum no voter has a leader, which is one finding about the cluster. */

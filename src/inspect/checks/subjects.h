@@ -58,7 +58,7 @@ void add_unchecked_as(Examiner *e, const char *host, const char *subject, const 
 ClusterCheck check_quorum_lost, check_login_refused, check_cluster_silent, check_split, check_split_undecided,
         check_alarm, check_auth, check_removal_quorum, check_data, check_data_unknown;
 MemberCheck check_data_damaged, check_data_directory_unknown, check_dead_learner, check_learner_left, check_new_learner,
-        check_phantom_voter, check_voter_silent, check_voter_behind;
+        check_phantom_voter, check_voter_silent, check_voter_behind, check_member_unverified;
 
 /* mounts.c */
 HostCheck check_new_node_covered, check_data_covered, check_mount_not_awaited, check_mount_without_unit,

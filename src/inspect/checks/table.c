@@ -321,6 +321,8 @@ const Check checks[] = {
           "Most of the database is unused, and counts against its quota", .member = check_fragmentation },
         { "not-checked",          "warning", { R, R, N, W, W, _, W, N, W, _, _, W }, -ENODATA,
           "A check could not be completed", .host = check_survey_failed },
+        { "not-checked",          "warning", { R, R, W, _, _, _, W, N, W, _, _, _ }, -EHOSTDOWN,
+          "A check could not be completed", .member = check_member_unverified },
         { "not-checked",          "warning", { W, _, W, W, W, W, W, W, W, _, _, W }, -ENODATA,
           "A check could not be completed", .once = check_data_unknown },
         { "not-checked",          "warning", { W, N, N, W, N, _, W, N, W, _, _, N }, -ENODATA,

@@ -89,7 +89,8 @@ static void leave_out_silent(Work *w, Examined *x) {
                 h->member_down = m->health <= MEMBER_OTHER;
                 host_set_lost(h, h->member_down);
                 if (!member_answers(m))
-                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
+                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s %s: %s", m->name,
+                                   m->unverified ? "could not be checked" : "does not answer",
                                    CAUSE(m->error, -EHOSTDOWN));
         }
         work_set_voters(w);
