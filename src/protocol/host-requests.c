@@ -165,6 +165,7 @@ DEFINE_RECORD(DefragmentRequest, defragment_request,
 DEFINE_RECORD(RenewRequest, renew_request,
         FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(phase),
+        FIELD(superseded, .empty = EMPTY_OMIT),
         FIELD(any_issuer, .empty = EMPTY_OMIT),
         FIELD(number));
 

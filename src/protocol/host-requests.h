@@ -248,8 +248,9 @@ typedef struct DefragmentRequest {
 typedef struct RenewRequest {
         Pool *pool;
         const char *phase;
-        const char *number; /* of the member in the delivered package; NULL on a host without a member */
-        bool any_issuer;    /* a client's certificate is renewed although the new issuer has another name */
+        const char *number;     /* of the member in the delivered package; NULL on a host without a member */
+        bool any_issuer;        /* a client's certificate is renewed although the new issuer has another name */
+        const char *superseded; /* for "prepare": PEM of what the previous package on the job's host trusts */
         const MembershipRecord *membership;
 } RenewRequest;
 

@@ -3,6 +3,7 @@
 #include "package-tls.h"
 
 #include <limits.h>
+#include <openssl/x509v3.h>
 
 #include "basic/error.h"
 #include "deephaven/package-check.h"
@@ -148,6 +149,56 @@ static int read_node(const PackageArchive *p, size_t index, const ConfigYaml *c,
         return read_chain(locate(p, config, c->peer.cert_file), &node->peer, reterr);
 }
 
+/* ---- a member's own certificate ---- */
+
+/* The names, without directories, that the configurations of the package give to their files. */
+typedef struct FileNames {
+        char **certificates, **trusted;
+} FileNames;
+
+static void file_names_done(FileNames *names) {
+        strv_free(names->certificates);
+        strv_free(names->trusted);
+}
+
+static void add_file_names(const ConfigTls *port, FileNames *names) {
+        if (port->cert_file)
+                strv_append_once(&names->certificates, basename(port->cert_file));
+        if (port->trusted_ca_file)
+                strv_append_once(&names->trusted, basename(port->trusted_ca_file));
+}
+
+/* Returns whether a file with a private key is in the same directory, and has the same name up to its first dot. */
+static bool has_key_beside(const PackageArchive *p, const PackageEntry *certificate) {
+        const char *name = basename(certificate->path);
+        size_t stem = (size_t) (name - certificate->path) + strcspn(name, ".");
+
+        for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++)
+                if (strncmp(e->path, certificate->path, stem) == 0 && (e->path[stem] == '.' || e->path[stem] == '\0') &&
+                    is_text(e) && strstr(e->data, "PRIVATE KEY"))
+                        return true;
+        return false;
+}
+
+static bool begins_with_server_certificate(const char *text) {
+        _cleanup_certificates_ Certificates list = {};
+
+        return certificates_parse(text, &list, NULL) >= 0 && list.n > 0 &&
+               X509_get_ext_by_NID(list.items[0], NID_subject_alt_name, -1) >= 0;
+}
+
+/* A self-signed certificate with CA:TRUE looks like a bundle of CAs, but etcd would send everything that is appended
+ * to its file. If the packager renames the file, or writes config.yaml itself, the key and the names tell. */
+static bool is_own_certificate(const PackageArchive *p, const PackageEntry *e, const FileNames *names) {
+        if (strv_contains(names->trusted, basename(e->path)))
+                return false;
+        if (strv_contains(names->certificates, basename(e->path)))
+                return true;
+        return has_key_beside(p, e) && begins_with_server_certificate(e->data);
+}
+
+/* ---- the whole package ---- */
+
 static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, Error **reterr) {
         int r;
 
@@ -164,9 +215,42 @@ static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, Er
         return roles & TRUST_USERS ? trust_parse_unmarked(e->data, &t->users, reterr) : 0;
 }
 
+/* `missing` has the roles whose files were not found by name. The packager renames files, so the content has to tell. */
+static int read_trust_files(const PackageArchive *p, unsigned missing, const FileNames *names, PackageTls *t,
+                            Error **reterr) {
+        const PackageEntry *previous = NULL;
+        unsigned previous_roles = 0;
+
+        for (size_t i = 0; i < p->n; i++) {
+                const PackageEntry *e = p->entries + i;
+                unsigned guessed = missing & (package_client_file(e) ? TRUST_SERVERS : TRUST_PEERS | TRUST_USERS),
+                         roles;
+                int r;
+
+                if (guessed != 0 && (!is_text(e) || !trust_is_bundle(e->data)))
+                        guessed = 0;
+
+                /* The packager may assemble a trust list from the members' own certificates, so these are read too. */
+                roles = t->roles[i] | guessed;
+                if (guessed != 0 && !is_own_certificate(p, e, names))
+                        t->roles[i] = roles;
+
+                /* Parsing is slow, and most of these files are copies of one. */
+                if (roles == 0 || (previous && previous_roles == roles && streq(previous->data, e->data)))
+                        continue;
+
+                previous = e;
+                previous_roles = roles;
+                r = read_trusted(e, roles, t, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "entry '%s'", e->path);
+        }
+        return 0;
+}
+
 int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
+        _cleanup_(file_names_done) FileNames names = {};
         unsigned missing = TRUST_SERVERS;
-        size_t previous = p->n;
         int r;
 
         ret->roles = xcalloc(p->n + 1, sizeof(unsigned));
@@ -177,6 +261,9 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
                 _cleanup_(config_yaml_freep) ConfigYaml *config = package_entry_read_config(e);
 
                 if (config) {
+                        add_file_names(&config->client, &names);
+                        add_file_names(&config->peer, &names);
+
                         r = read_node(p, i, config, ret, &missing, reterr);
                         if (r < 0)
                                 return r;
@@ -189,26 +276,7 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
         if (ret->n_nodes == 0)
                 missing |= TRUST_PEERS;
 
-        for (size_t i = 0; i < p->n; i++) {
-                const PackageEntry *e = p->entries + i;
-                unsigned roles = missing & (package_client_file(e) ? TRUST_SERVERS : TRUST_PEERS | TRUST_USERS);
-
-                /* The packager renames files, so the content has to tell. */
-                if (roles != 0 && is_text(e) && trust_is_bundle(e->data))
-                        ret->roles[i] |= roles;
-                if (ret->roles[i] == 0)
-                        continue;
-
-                /* Parsing is slow, and most of these files are copies of one. */
-                if (previous < p->n && ret->roles[previous] == ret->roles[i] &&
-                    streq(p->entries[previous].data, e->data))
-                        continue;
-                previous = i;
-                r = read_trusted(e, ret->roles[i], ret, reterr);
-                if (r < 0)
-                        return fail_prefix(reterr, r, "entry '%s'", e->path);
-        }
-        return 0;
+        return read_trust_files(p, missing, &names, ret, reterr);
 }
 
 int package_tls_read_file(const char *path, PackageTls *ret, Error **reterr) {
@@ -222,4 +290,17 @@ int package_tls_read_file(const char *path, PackageTls *ret, Error **reterr) {
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
         return 0;
+}
+
+char *package_tls_list_member_trust(const char *path) {
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        _cleanup_certificates_ Certificates all = {};
+        _cleanup_free_ char *text = NULL;
+
+        if (package_tls_read_file(path, &tls, NULL) < 0 || certificates_add_all(&all, &tls.servers) < 0 ||
+            certificates_add_all(&all, &tls.peers) < 0)
+                return NULL;
+
+        text = certificates_format(&all);
+        return strlen(text) <= PEM_SIZE_MAX ? TAKE_PTR(text) : NULL;
 }

@@ -16,7 +16,7 @@ typedef struct PackageNode {
 } PackageNode;
 
 typedef struct PackageTls {
-        unsigned *roles; /* the TrustRoles of each entry */
+        unsigned *roles; /* the TrustRoles for which each entry is edited */
         PackageNode *nodes;
         size_t n_nodes;
         Certificates servers;      /* all that its clients trust */
@@ -26,6 +26,10 @@ typedef struct PackageTls {
 int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) _must_check_;
 int package_tls_read_file(const char *path, PackageTls *ret, Error **reterr) _must_check_;
 void package_tls_done(PackageTls *t);
+
+/* Returns, as PEM, all that the clients and peers of a package trust to verify members; NULL if the package cannot be
+ * read. Caller frees. */
+char *package_tls_list_member_trust(const char *path);
 
 const PackageNode *package_tls_find(const PackageTls *t, const char *address);
 

@@ -29,6 +29,7 @@ DEFINE_RECORD(Renewal, renewal,
         FIELD_LIST(member, key_pair),
         FIELD_LIST(clients, key_pair),
         FIELD_RECORD(before, renewal_members, .flat = true),
+        FIELD(superseded),
         FIELD_RECORD(answer, renew_answer));
 /* clang-format on */
 
@@ -386,9 +387,10 @@ static int list_losses(Renewal *renewal, Error **reterr) {
 int renewal_prepare(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_(renewal_done) Renewal renewal = {};
         _cleanup_(client_folders_done) ClientFolders folders = {};
-        _cleanup_free_ char *path = renewal_path(c);
+        _cleanup_free_ char *path = renewal_path(c), *own = package_tls_list_member_trust(DH_PACKAGE);
         int r;
 
+        renewal.superseded = pool_format(&renewal.pool, "%s%s", own ?: "", c->request.renew.superseded ?: "");
         renewal.before.members = c->request.renew.membership->members;
         renewal.before.n_members = c->request.renew.membership->n_members;
         renewal.member = pool_calloc(&renewal.pool, 2, sizeof(KeyPair)); /* one for each port */

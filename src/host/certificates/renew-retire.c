@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Drops the certificates that verified the members before a renewal, and verify none now. A file that also verifies
- * client certificates stays as it is: hosts outside the job may have some of the old CA. */
+/* Drops the certificates that a renewal has superseded, if they verify no member now. A file that also verifies client
+ * certificates stays as it is: hosts outside the job may have some of the old CA. */
 
 #include "renew.h"
+
+#include <openssl/x509v3.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -13,6 +15,8 @@
 
 typedef struct Retirement {
         TrustEdit old, new; /* only their chains count */
+        const Certificates *of_package;
+        const Membership *members;
 } Retirement;
 
 static void retirement_done(Retirement *r) {
@@ -38,6 +42,27 @@ static bool verifies_all(const char *text, const TrustEdit *e) {
         return e->n_chains > 0;
 }
 
+static bool is_self_signed_for_member(X509 *certificate, const Membership *m) {
+        if (X509_NAME_cmp(X509_get_subject_name(certificate), X509_get_issuer_name(certificate)) != 0)
+                return false;
+
+        for (size_t i = 0; i < m->n_nodes; i++)
+                if (X509_check_ip_asc(certificate, m->nodes[i].address, 0) == 1)
+                        return true;
+        return false;
+}
+
+/* An addition generates certificates for the existing members too, which never use them. New nodes trust those
+ * certificates and may have their keys. The package no longer has the ones from earlier additions. */
+static bool is_superseded(const Retirement *retirement, X509 *certificate) {
+        if (verifies_any(certificate, &retirement->new))
+                return false;
+
+        return verifies_any(certificate, &retirement->old) ||
+               certificates_contain(retirement->of_package, certificate) ||
+               is_self_signed_for_member(certificate, retirement->members);
+}
+
 /* Edits the text in place, and returns whether it has changed. A file that has missed the new certificates is left. */
 static bool drop_retired(const Retirement *retirement, char *text) {
         const char *cursor = text, *start;
@@ -53,7 +78,7 @@ static bool drop_retired(const Retirement *retirement, char *text) {
 
                 if (certificate_next(text, &cursor, &start, &certificate, NULL) <= 0)
                         return changed;
-                if (!verifies_any(certificate, &retirement->old) || verifies_any(certificate, &retirement->new))
+                if (!is_superseded(retirement, certificate))
                         continue;
 
                 from = text + (start - text);
@@ -120,8 +145,9 @@ static int retire_for_peers(const Stage *s, const Retirement *retirement, Error 
 }
 
 int renewal_retire(const Call *c, const Stage *s, Error **reterr) {
-        _cleanup_(retirement_done) Retirement servers = {}, peers = {};
+        _cleanup_certificates_ Certificates of_package = {};
         _cleanup_(membership_done) Membership old = {}, new = {};
+        _cleanup_(retirement_done) Retirement servers = { .of_package = &of_package, .members = &new }, peers = servers;
         _cleanup_(renewal_done) Renewal renewal = {};
         int r;
 
@@ -135,6 +161,10 @@ int renewal_retire(const Call *c, const Stage *s, Error **reterr) {
 
         r = membership_parse(c->request.renew.membership, &new, reterr);
         if (r < 0 || !new.certificates_known)
+                return r;
+
+        r = certificates_parse(renewal.superseded, &of_package, reterr);
+        if (r < 0)
                 return r;
 
         r = retirement_of(&old, &new, TRUST_SERVERS, &servers);

@@ -7,7 +7,7 @@
  *              package. Finds the new certificates and keys, and changes nothing
  *   "member"   replaces the member's certificates and keys
  *   "clients"  replaces those of the client folders
- *   "retire"   with "members" and their new certificates: drops what verified only the old ones from files of trust */
+ *   "retire"   with "members" and their new certificates: drops the superseded certificates from files of trust */
 
 #include "deephaven/clients/membership.h"
 #include "host/stage.h"
@@ -19,6 +19,7 @@ typedef struct Renewal {
         KeyPair *member, *clients;
         size_t n_member, n_clients;
         MembershipRecord before; /* only its members */
+        const char *superseded;  /* PEM: what the previous packages, of this host and of the job's host, trust */
         RenewAnswer answer;
 } Renewal;
 DECLARE_RECORD(Renewal, renewal);

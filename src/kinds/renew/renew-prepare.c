@@ -26,7 +26,7 @@ typedef struct Prepared {
 } Prepared;
 
 static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
-        _cleanup_free_ char *number = format("%u", h->number);
+        _cleanup_free_ char *number = format("%u", h->number), *superseded = package_tls_list_member_trust(DH_PACKAGE);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
@@ -40,6 +40,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
                 .phase = "prepare",
                 .any_issuer = NOTES(w, renew_notes).forced,
                 .number = h->number > 0 ? number : NULL,
+                .superseded = superseded,
                 .membership = &membership,
         };
         return host_renew_answer(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, ret, reterr);
