@@ -263,19 +263,40 @@ static bool has_unknown_service(const Comparison *c, size_t host) {
         return false;
 }
 
-/* A node that had no Deephaven has to run it only once the installation is complete. */
+static ProcessNote describe_unchecked(const Comparison *c, size_t host, const char *error, Pool **pool) {
+        const DeephavenFacts *before = c->before + host, *now = c->now + host;
+        ProcessNote note = { .host = before->host, .status = error ?: "dh_monit was not found", .unknown = true };
+
+        if (error)
+                note.command = pool_take(pool, monit_command(before->admin ?: now->admin, "summary", NULL));
+        return note;
+}
+
+/* Lists a host of which it is unknown what ran before the job. If its monit answers now, the earlier error is over.
+ * A monit that was stopped, as by an earlier installer run, supervised nothing that could be missing now. */
 static void list_unchecked(const Comparison *c, size_t host, Pool **pool, DeephavenNote *note) {
         const DeephavenFacts *before = c->before + host, *now = c->now + host;
         const char *error = before->error || !c->installer_ran ? before->error : now->error;
-        ProcessNote unchecked = { .host = before->host, .status = error ?: "dh_monit was not found", .unknown = true };
 
-        if (error)
-                unchecked.command = pool_take(pool, monit_command(before->admin ?: now->admin, "summary", NULL));
-        if (!before->answered && may_have_deephaven(before))
-                note->unchecked[note->n_unchecked++] = unchecked;
-        if (c->installer_ran && !now->answered && may_have_deephaven(now) && !has_unknown_service(c, host) &&
-            (c->is_installed || may_have_deephaven(before)))
-                note->unasked[note->n_unasked++] = unchecked;
+        if (before->answered || !may_have_deephaven(before) || (now->answered && before->monit_down))
+                return;
+
+        if (now->answered && error)
+                error = pool_format(pool, "monit answers now, but did not before the job: %s", error);
+
+        note->unchecked[note->n_unchecked++] = describe_unchecked(c, host, error, pool);
+}
+
+/* Lists a host whose state after the installer is unknown. A node that had no Deephaven has to run it only once the
+ * installation is complete. */
+static void list_unasked(const Comparison *c, size_t host, Pool **pool, DeephavenNote *note) {
+        const DeephavenFacts *before = c->before + host, *now = c->now + host;
+
+        if (!c->installer_ran || now->answered || !may_have_deephaven(now) || has_unknown_service(c, host))
+                return;
+
+        if (c->is_installed || may_have_deephaven(before))
+                note->unasked[note->n_unasked++] = describe_unchecked(c, host, now->error ?: before->error, pool);
 }
 
 typedef struct PidChanges {
@@ -429,7 +450,7 @@ void processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
 
         for (size_t i = 0; i < c->n; i++) {
                 list_unchecked(c, i, pool, ret);
-
+                list_unasked(c, i, pool, ret);
                 list_outdated(c, i, ret);
         }
 

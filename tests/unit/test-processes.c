@@ -278,6 +278,21 @@ static void test_stopped_without_baseline(void **state) {
         free(account_of(&(Comparison){ &before, &now, 1, false }, DEEPHAVEN_UNKNOWN, ""));
 }
 
+static void test_monit_answers_again(void **state) {
+        DeephavenFacts before[] = { HOST("a", STOPPED("x")),
+                                    { .host = "b", .version = "/1", .monit_down = true, .error = "it is down" } };
+        const DeephavenFacts now[] = { HOST("a", RUNS("x")), HOST("b", RUNS("x")) };
+        _cleanup_free_ char *was_down = NULL, *was_unknown = NULL;
+
+        was_down = account_of(&(Comparison){ before, now, 2, true, true }, DEEPHAVEN_AS_BEFORE, "");
+        assert_non_null(strstr(was_down, "(2 processes)"));
+        assert_null(strstr(was_down, "Not checked"));
+
+        before[1].monit_down = false;
+        was_unknown = account_of(&(Comparison){ before, now, 2, true, true }, DEEPHAVEN_AS_BEFORE, "");
+        assert_non_null(strstr(was_unknown, "monit answers now, but did not before the job"));
+}
+
 static void test_note_of_release_1_4(void **state) {
         ProcessNote stopped = { .host = "a", .name = "x" }, unchecked = { .host = "q", .unknown = true };
         _cleanup_(job_view_done) JobView missing = {
@@ -711,6 +726,7 @@ int main(void) {
                 cmocka_unit_test(test_monit_is_down_after_the_installer),
                 cmocka_unit_test(test_new_node_with_another_version),
                 cmocka_unit_test(test_stopped_without_baseline),
+                cmocka_unit_test(test_monit_answers_again),
                 cmocka_unit_test(test_note_of_release_1_4),
                 cmocka_unit_test(test_etcd_leads),
                 cmocka_unit_test(test_patience),
