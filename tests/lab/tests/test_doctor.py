@@ -159,7 +159,7 @@ class Doctor(DoctorCase):
                 found = self.examine(status)
             finally:
                 self.lab.exec(host, ["mv", "/root/client", f"{CLIENT}/root"])
-            self.assertEqual(set(found) - {"root-client-single"}, {"root-client-missing"} if status else set())
+            self.assertEqual(set(found), {"root-client-missing"} if status else set())
         self.assertEqual(found["root-client-missing"]["where"], address(2))
 
     def test_c_host_silent(self):
