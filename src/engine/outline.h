@@ -11,6 +11,7 @@ void outline_announce(Work *w);
 /* Adds the members' listen-*-urls to the values for a new node's config.yaml. */
 void outline_add_urls(Work *w, const Host *node, json_t *values);
 
-/* After the addition, these list the settings and drop-ins that all members have and a new node lacks, and the settings that a new node has and no member has. They return NULL for nothing. Caller frees. */
+/* After the addition, these list the settings and drop-ins that all members have and a new node lacks, and the
+ * settings that a new node has and no member has. They return NULL for nothing. Caller frees. */
 char *outline_list_missing(Work *w);
 char *outline_list_extra(Work *w);

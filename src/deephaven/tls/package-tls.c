@@ -215,7 +215,8 @@ static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, Er
         return roles & TRUST_USERS ? trust_parse_unmarked(e->data, &t->users, reterr) : 0;
 }
 
-/* `missing` has the roles whose files were not found by name. The packager renames files, so the content has to tell. */
+/* `missing` has the roles whose files were not found by name. The packager renames files, so the content has to
+ * tell. */
 static int read_trust_files(const PackageArchive *p, unsigned missing, const FileNames *names, PackageTls *t,
                             Error **reterr) {
         const PackageEntry *previous = NULL;

@@ -77,7 +77,7 @@ class BeforeTheFirstJob(NightCase):
         self.typed("echo 'auto-compaction-retention: x' >>/etc/etcd/dh/latest/config.yaml; chmod o+w " + CNF)
         with self.firewall("dh3", 2380):
             said = self.said("plan", AT, *NEW, expect=REFUSED)
-        for cause in (CNF, "belongs to the user irisadmin", "2380", "auto-compaction-retention"):
+        for cause in (CNF, "belongs to the user irisadmin", "port 2380", "its etcd does not start"):
             self.assertIn(cause, said)
         self.assertEqual(said.count("belongs to the user irisadmin"), 1)
 

@@ -50,7 +50,8 @@ class OwnCertificates(OwnLabCase):
     def test_renewal_drops_the_certificate_of_a_removed_member(self):
         self.up(3, 3, tls="self-signed")
         self.job_succeeds("remove", "--yes", address(3))
-        self.job_succeeds("renew", "--yes")
+        self.job_succeeds("renew", "--yes", "--first-phase")
+        self.job_succeeds("renew", "--yes", "--continue")
         peers = self.trusted("dh1", f"{SSL}/peer.crt") | self.trusted("dh2", f"{SSL}/peer.crt")
         self.assertEqual([self.trusted(host, f"{SSL}/ca.crt") for host in ("dh1", "dh2")], [peers] * 2)
 

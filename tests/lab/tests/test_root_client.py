@@ -12,7 +12,8 @@ TIMERS = "systemctl enable dhetcd-backup.timer dhetcd-doctor.timer"
 
 class OneRootClient(SiteCase):
     seconds = 150
-    lab_options = {"site": True, "keys": 30, "switches": {"ca": "same", "root_client": "first", "packager": "elaborate"}}
+    lab_options = {"site": True, "keys": 30,
+                   "switches": {"ca": "same", "root_client": "first", "packager": "elaborate"}}
 
     def holders(self):
         return [host for host in ("dh1", "dh2", "dh3") if self.lab.host(host).path(ROOT_CLIENT).exists()]
