@@ -91,7 +91,7 @@ class ServiceUser(LabCase):
         self.lab.exec("dh1", ["mv", "/root/java", "/usr/local/bin"])
 
     def test_1_user_of_a_directory_service_is_tried(self):
-        self.lab.exec("dh1", ["tee", "/home/dh_service/prod.cnf"], input='DH_SSH_USER="CORP\\\\svc"\n' + CNF)
+        self.lab.exec("dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF.replace("dh_service", r"CORP\\svc"))
         self.addCleanup(self.lab.exec, "dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF)
         self.assertRegex(self.typed("plan", expect=REFUSED), r"CORP\\svc@dh2: Permission denied")
 

@@ -538,11 +538,17 @@ class NewHost(HostCase):
         self.set_proxy(proxy)
         said = self.refuse_plan("HTTPS_PROXY is set", f"NO_PROXY does not name {address(1)}")
         self.assertNotIn("secret", said)
-
-        self.sh("dh1", "systemctl restart dh-etcd")
         self.set_proxy(proxy, "NO_PROXY=localhost,10.128.0.0/16")
+        self.add_and_check()
+
+    def test_member_keeps_the_proxy_of_its_start(self):
+        self.lab.exec("dh1", ["systemctl", "set-environment", "HTTPS_PROXY=http://user:secret@10.128.1.90:3128"])
+        self.lab.exec("dh1", ["systemctl", "restart", "dh-etcd"])
+        self.refuse_plan(f"NO_PROXY does not name {address(2)}", "Then restart etcd")
+
+        self.lab.exec("dh1", ["systemctl", "set-environment", "NO_PROXY=localhost,10.128.0.0/16"])
         self.assertNotIn("secret", self.refuse_plan("etcd was started with HTTPS_PROXY", "systemctl restart dh-etcd"))
-        self.sh("dh1", "systemctl restart dh-etcd")
+        self.lab.exec("dh1", ["systemctl", "restart", "dh-etcd"])
         self.add_and_check()
 
 
