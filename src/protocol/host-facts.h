@@ -62,6 +62,7 @@ typedef struct NightFacts {
         uint64_t verified_usec;              /* of its newest verified backup; 0: it has none */
         const BackupDescription *last_night; /* its newest verified nightly backup, or NULL */
         bool data_only;                      /* that backup lacks the configuration */
+        const char *lost_configuration;      /* the newest nightly backup, if it is damaged and lacks that file */
         const ScheduleFacts *schedules;
         size_t n_schedules;
         const char *journal_lost; /* why the journal does not survive a reboot: "runtime" or "tmpfs"; else NULL */

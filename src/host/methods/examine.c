@@ -240,6 +240,16 @@ static void add_root_client(HostFacts *facts, const StoredBackups *backups) {
                 facts->root_client_backup = pool_take(&facts->pool, find_root_client_backup(backups));
 }
 
+static bool is_nightly(const BackupDescription *d) {
+        return streq(d->reason, BACKUP_NIGHTLY);
+}
+
+static const char *find_lost_configuration(const StoredBackups *all) {
+        const StoredBackup *newest = stored_backups_newest(all, is_nightly);
+
+        return newest && newest->about.damaged && !newest->has_configuration ? newest->about.job : NULL;
+}
+
 static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         NightFacts *nights = pool_calloc(&facts->pool, 1, sizeof(NightFacts));
         _cleanup_(config_freep) Config *config = config_load_lenient(NULL);
@@ -266,6 +276,7 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
                 .verified_usec = verified ? verified->about.usec : 0,
                 .last_night = night ? &night->about : NULL,
                 .data_only = night && !night->has_configuration,
+                .lost_configuration = find_lost_configuration(all),
                 .journal_lost = journal_why_volatile(),
                 .journal_drops_steps = journal_drops_steps(),
         };

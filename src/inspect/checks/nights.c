@@ -142,6 +142,13 @@ void check_backup_complete(Examiner *e) {
         const ViewHost *holder = holder_of_last_night(e->view);
         Finding *f;
 
+        FOREACH_VIEW_HOST (h, e->view)
+                if (h->facts.nights && h->facts.nights->lost_configuration)
+                        finding_command(finding_add(e, h->address, NULL,
+                                                    "backup %s is damaged, and lacks its configuration",
+                                                    shell_word(h->facts.nights->lost_configuration, "?")),
+                                        NULL, "dhetcd backup --nightly");
+
         if (!holder || !holder->facts.nights->data_only)
                 return;
 
