@@ -93,7 +93,7 @@ class ServiceUser(LabCase):
     def test_1_user_of_a_directory_service_is_tried(self):
         self.lab.exec("dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF.replace("dh_service", r"CORP\\svc"))
         self.addCleanup(self.lab.exec, "dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF)
-        self.assertRegex(self.typed("plan", expect=REFUSED), r"CORP\\svc@dh2: Permission denied")
+        self.assertRegex(self.typed("plan", expect=REFUSED), r"CORP\\svc@dh2 fails: .*Permission denied")
 
         self.lab.exec("dh2", ["sh", "-ec", r"""sed -i 's/^dh_service\(:.*\)/&\nCORP\\svc\1/' /etc/passwd /etc/shadow"""])
         self.assertNotIn("could not be checked", self.typed("plan"))
