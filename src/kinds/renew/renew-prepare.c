@@ -5,6 +5,7 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
+#include "basic/fs.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/hosts.h"
@@ -16,17 +17,57 @@
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
+#define SUPERSEDED_FILE "superseded.pem"
+
+/* ---- the certificates that the renewal supersedes ---- */
+
+/* The first phase has replaced the package, and has left the certificates of the previous one with its job. */
+static void add_superseded_by_first_phase(Certificates *list) {
+        _cleanup_(history_done) History history = {};
+        _cleanup_free_ char *path = NULL, *text = NULL;
+
+        if (history_load(HISTORY_PATH, &history, NULL) < 0 || !history.last.unfinished ||
+            !job_id_is_valid(history.last.unfinished->job))
+                return;
+
+        path = format(DHETCD_JOBS_DIR "/%s/" SUPERSEDED_FILE, history.last.unfinished->job);
+        if (read_file(path, PEM_SIZE_MAX, /* follow= */ false, &text, NULL) >= 0)
+                (void) (certificates_parse(text, list, NULL) < 0);
+}
+
+/* Returns, as PEM, what the previous package trusts, and keeps it for a second phase. Caller frees. */
+static int find_superseded(const Work *w, char **ret, Error **reterr) {
+        _cleanup_free_ char *of_package = package_tls_list_member_trust(DH_PACKAGE), *text = NULL;
+        _cleanup_free_ char *path = format("%s/" SUPERSEDED_FILE, w->dir);
+        _cleanup_certificates_ Certificates list = {};
+        int r;
+
+        add_superseded_by_first_phase(&list);
+
+        r = certificates_parse(of_package, &list, reterr);
+        if (r < 0)
+                return r;
+
+        text = certificates_format(&list);
+        r = write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+
+        *ret = TAKE_PTR(text);
+        return 0;
+}
 
 /* ---- on the hosts ---- */
 
 typedef struct Prepared {
+        const char *superseded;
         RenewAnswer answer;
         Error *error;
         int r;
 } Prepared;
 
-static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
-        _cleanup_free_ char *number = format("%u", h->number), *superseded = package_tls_list_member_trust(DH_PACKAGE);
+static int prepare_host(Work *w, Host *h, const char *superseded, RenewAnswer *ret, Error **reterr) {
+        _cleanup_free_ char *number = format("%u", h->number);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
@@ -49,7 +90,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
 static int prepare_in_thread(Work *w, Host *h, void *userdata, Error **reterr) {
         Prepared *p = (Prepared *) userdata + (h - w->roster.hosts);
 
-        p->r = prepare_host(w, h, &p->answer, &p->error);
+        p->r = prepare_host(w, h, p->superseded, &p->answer, &p->error);
         return 0;
 }
 
@@ -94,7 +135,15 @@ static int check_losses(Work *w, char *const *losses, Error **reterr) {
 /* Fills in { ADDRESS: the member's future fact "tls" }. */
 static int prepare_hosts(Work *w, json_t *future, char ***losses, Error **reterr) {
         _cleanup_free_ Prepared *all = xcalloc(w->roster.n_hosts, sizeof(Prepared));
+        _cleanup_free_ char *superseded = NULL;
         int result;
+
+        result = find_superseded(w, &superseded, reterr);
+        if (result < 0)
+                return result;
+
+        for (size_t i = 0; i < w->roster.n_hosts; i++)
+                all[i].superseded = superseded;
 
         result = query_hosts(w, prepare_in_thread, all);
         for (size_t i = 0; i < w->roster.n_hosts; i++) {
