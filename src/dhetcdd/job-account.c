@@ -2,16 +2,15 @@
 
 #include "job-account.h"
 
-#include <inttypes.h>
-
 #include "account-clients.h"
 #include "account-deephaven.h"
 #include "account-headline.h"
+#include "account-rehearsal.h"
 #include "account-repetition.h"
+#include "account-steps.h"
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "guidance/job-outcome.h"
 #include "kinds/kinds.h"
 #include "txn/step.h"
 
@@ -187,114 +186,6 @@ static void add_causes(JobView *view) {
                 text_make_printable(*cause);
 
         view->causes = pool_take_strv(&view->pool, TAKE_PTR(causes));
-}
-
-static void add_tested(JobView *view, const EstimateNote *e) {
-        _cleanup_free_ char *nodes = strv_join_and(e->started);
-
-        job_view_add_line(view, "Tested", "config_generator.sh, config_packager.sh%s%s",
-                          *nodes ? ", starting etcd on " : "", nodes);
-}
-
-static const char *describe_downtime(const EstimateNote *e) {
-        if (e->installer_runs == 0)
-                return "no downtime from the installer, which this job does not run";
-        if (e->installer_runs == 1)
-                return "may be down while the installer runs, after the nodes have joined";
-        return "may be down for the whole job, because the installer has to run twice";
-}
-
-static void add_restarts(JobView *view, const EstimateNote *e) {
-        const char *plural = e->restarts == 1 ? "" : "s";
-
-        if (e->restarts == 0)
-                job_view_add_line(view, "etcd", "no restart and no outage");
-        else if (e->pause_usec == 0)
-                job_view_add_line(view, "etcd", "%u restart%s, one member at a time; no outage", e->restarts, plural);
-        else
-                job_view_add_line(view, "etcd", "%u restart%s; writes pause for up to %" PRIu64 " s", e->restarts,
-                                  plural, e->pause_usec / USEC_PER_SEC);
-}
-
-/* Adds to the summary of a rehearsal what it has tested, and what to expect of the addition. */
-static void account_add_rehearsal(JobView *view) {
-        const EstimateNote *e = streq(view->record.state, "succeeded") ? view->notes.estimate : NULL;
-        char span[32];
-
-        if (e)
-                add_tested(view, e);
-        STRV_FOREACH (what, view->notes.untested)
-                job_view_add_line(view, "Not tested", "%s", *what);
-        if (!e)
-                return;
-
-        span_to_string((e->usec / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        job_view_add_line(view, "Deephaven", "%s", describe_downtime(e));
-        add_restarts(view, e);
-        job_view_add_line(view, "Duration", "about %s%s", span, e->installer_runs > 0 ? ", plus the installer" : "");
-}
-
-static void add_group(JobView *view, const char *label, char *const *lines) {
-        STRV_FOREACH (line, lines)
-                job_view_add_line(view, line == lines ? label : NULL, "%s", *line);
-}
-
-/* Adds the plan to the summary of a rescue that was only a preview. */
-static void account_add_preview(JobView *view) {
-        const PreviewNote *preview = view->notes.preview ?: &(PreviewNote){};
-
-        add_group(view, "Found", preview->found);
-        add_group(view, "Plan", preview->actions);
-        add_group(view, "Loss", preview->losses);
-}
-
-/* Moves the list into the pool of the view. */
-static void keep_next_steps(JobView *view, const Tasks *tasks) {
-        Hint *items = pool_calloc(&view->pool, tasks->n, sizeof(Hint));
-
-        for (size_t i = 0; i < tasks->n; i++)
-                record_copy(task_type(), tasks->items + i, &view->pool, items + i);
-        view->next_steps = items;
-        view->n_next_steps = tasks->n;
-}
-
-/* Finds the next steps of a job whose worker has stored none: one that was refused, missed or is stuck, or one of an
- * earlier release. A job that is still running gets none. `problem` may be NULL. */
-static void account_add_steps(JobView *view, const Error *problem) {
-        _cleanup_(tasks_done) Tasks stored = {};
-        _cleanup_(next_steps_done) NextSteps steps = {};
-        JobOutcome job = {
-                .kind = job_kind_from_string(view->record.order.kind),
-                .order = &view->record.order,
-                .state = job_state_from_string(view->record.state),
-                .problem = problem,
-                .canceled = view->canceled,
-                .reverted = view->record.revert,
-                .preview = view->notes.preview,
-                .installer_outdated = view->notes.older_installer,
-        };
-        bool has_ended =
-                job.state >= 0 && !job_state_is_open(job.state) && job.state != JOB_STUCK && job.state != JOB_RESCUED;
-
-        if (has_ended && view->notes.steps)
-                return;
-
-        /* A job that is being rolled back still has the notes of its first end. */
-        if (!has_ended)
-                view->n_next_steps = view->n_give_up_steps = 0;
-        if (view->host || (!has_ended && job.state != JOB_STUCK))
-                return;
-
-        FOREACH_ITEM (task, view, next_steps)
-                tasks_add_copy(&stored, task);
-
-        job_outcome_complete(&job, &view->pool);
-
-        next_steps_find(
-                &(Situation){ &job, /* site= */ NULL, view->notes.etcd_trouble, view->notes.deephaven, &stored },
-                &steps);
-
-        keep_next_steps(view, &steps.next);
 }
 
 void job_view_add_account(JobView *view, bool with_restricted) {

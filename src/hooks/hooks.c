@@ -8,8 +8,6 @@
 #include "deephaven/installation-host.h"
 #include "engine/notes.h"
 #include "engine/steps/examine.h"
-#include "engine/steps/verify.h"
-#include "engine/work.h"
 #include "etcd-trouble.h"
 #include "installer/members.h"
 #include "installer/pending.h"
@@ -23,51 +21,7 @@
 #include "site/effects.h"
 #include "site/job-site.h"
 #include "site/state.h"
-
-/* ---- the checks after the installer ---- */
-
-/* All logins are tested again, because the installer may also have changed the users in etcd. */
-static int find_lasting_after_installer(Work *w, Error **ret_found, Error **reterr) {
-        int r;
-
-        if (work_is_stopped(w))
-                return fail(reterr, -ECANCELED, "the job was stopped");
-
-        work_progress(w, "verifying members and clients after the installer");
-        r = work_open_etcd(w, reterr);
-        if (r < 0)
-                return r;
-
-        return verify_find_lasting(w, &(Verification){ .moment = MOMENT_VERIFY }, ret_found, reterr);
-}
-
-/* Repeats the checks of a successful job whose installer has run since, and may have changed any file. The result is
- * added to JobNotes.tolerance, and does not change the job's state. */
-static void verify_after_installer(Work *w) {
-        _cleanup_free_ Error *found = NULL, *why = NULL;
-        _cleanup_strv_ char **problems = NULL;
-        ToleranceNote note;
-        int r;
-
-        if (!NOTES(w, job_notes).tolerance || !installer_effects(w).installer_ran)
-                return;
-
-        r = find_lasting_after_installer(w, &found, &why);
-        if (r >= 0 && !found)
-                return;
-
-        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "The checks after the installer did not pass: %s",
-                   found ?: CAUSE(why, r));
-        for (size_t i = 0; found && i < found->n_reasons; i++)
-                strv_append(&problems, found->reasons[i].text);
-
-        note = *NOTES(w, job_notes).tolerance;
-        note.problems = problems;
-        note.not_checked = r < 0 ? error_first_cause(why, r) : NULL;
-        (void) (NOTE(w, job_notes, tolerance, &note, NULL) < 0);
-}
-
-/* ---- the hooks ---- */
+#include "verify-again.h"
 
 static void describe_job(const Work *w, View *v) {
         const InstallerState *state = installer_state(w);

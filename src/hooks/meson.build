@@ -7,6 +7,7 @@ hooks_sources = files(
   'left-to-do.c',
   'rollback-clients.c',
   'server-endpoints.c',
+  'verify-again.c',
 )
 hooks = declare_dependency(
   link_with : static_library('hooks', hooks_sources, c_args : path_args, dependencies : installer),

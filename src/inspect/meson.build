@@ -19,6 +19,7 @@ inspect_sources = files(
   'hazards.c',
   'installation.c',
   'installed-etcd.c',
+  'installer-folder.c',
   'site-facts.c',
   'rejection.c',
   'restart-need.c',

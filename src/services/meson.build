@@ -10,6 +10,7 @@ services_sources = files(
   'restarts.c',
   'start-facts.c',
   'start.c',
+  'unasked.c',
   'watch.c',
 )
 # dhetcdd shares these rules, but none of the rest.

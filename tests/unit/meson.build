@@ -103,6 +103,7 @@ else
     'summaries' : [['../../src/cli/verbs/verb-show.c', '../../src/cli/job-text.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/word-wrap.c',
       '../../src/dhetcdd/account-deephaven.c', '../../src/dhetcdd/job-account.c',
+      '../../src/dhetcdd/account-rehearsal.c', '../../src/dhetcdd/account-steps.c',
       '../../src/dhetcdd/account-clients.c', '../../src/dhetcdd/account-headline.c',
       '../../src/dhetcdd/account-repetition.c', '../../src/dhetcdd/job.c', '../../src/dhetcdd/view-repetition.c',
       '../../src/dhetcdd/job-steps.c', '../../src/dhetcdd/job-view.c', '../../src/dhetcdd/old-formats/old-job.c',

@@ -4,7 +4,6 @@
  * writes, so it works on the host itself. There it may change the unit's files and etcd's configuration. */
 
 #include <fcntl.h>
-#include <inttypes.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,22 +15,20 @@
 #include "deephaven/yaml/config-settings.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/data-directory.h"
-#include "etcd/etcd-log.h"
 #include "host/member.h"
 #include "host/mount-drop-in.h"
 #include "host/removed-drop-in.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
+#include "host/scripts/peer-wait.h"
 #include "host/scripts/script-failure.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "own-data-directory.h"
-#include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
 #define SCRIPT "enable"
 #define EXIT_SECONDS 2U
-#define PAUSE_SECONDS 4U
 
 /* Returns a sentence on the files that etcd cannot read, or NULL. Caller frees. */
 static char *find_unreadable(const Call *c) {
@@ -222,55 +219,6 @@ static int correct_data_owner(const Call *c, const DataPlace *data, Error **rete
 
 /* At its first start, etcd fetches the member list from its peers, and exits if none of them answers. It has written
  * no WAL at that point, so another start joins the cluster in the usual way. */
-
-/* Returns whether the last run of etcd since that time (CLOCK_REALTIME) has exited for this reason. */
-static bool learner_has_missed_peers(uint64_t since) {
-        _cleanup_strv_ char **lines = join_failure_lines(since);
-
-        return etcd_log_has_missed_peers(lines);
-}
-
-static int start_unless_restarted(const Call *c, Error **reterr) {
-        _cleanup_(unit_state_done) UnitState unit = {};
-        int r;
-
-        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
-        if (r < 0 || unit.job != 0 || streq(unit.active_state, "active"))
-                return r;
-
-        unit_reset_failed(c->bus, DH_ETCD_UNIT); /* Quick restarts may have used up the start limit. */
-        return member_queue_start(c, reterr);
-}
-
-/* Waits until etcd is ready, and starts the unit whenever systemd does not restart it. Fails if etcd exits for another
- * reason, or still cannot reach its peers after the timeout. */
-static int learner_wait_for_peers(TransferWatch *watch, uint64_t since, uint64_t timeout, Error **reterr) {
-        uint64_t begun = now_boot();
-
-        call_event(watch->call, EVENT_STEP_PROGRESS, LOG_INFO,
-                   "etcd could not reach its peers; retrying for %" PRIu64 " s", timeout / USEC_PER_SEC);
-
-        while (now_boot() - begun < timeout) {
-                _cleanup_free_ Error *why = NULL;
-                int r;
-
-                (void) sleep(PAUSE_SECONDS);
-                r = start_unless_restarted(watch->call, reterr);
-                if (r < 0)
-                        return r;
-
-                r = transfer_wait(watch, &why);
-                if (r >= 0) {
-                        call_event(watch->call, EVENT_STEP_PROGRESS, LOG_INFO, "etcd has reached its peers");
-                        return 0;
-                }
-                if (watch->stalled || !learner_has_missed_peers(since))
-                        return fail_with(reterr, r, why);
-        }
-
-        return fail(reterr, -EREMOTEIO, "etcd cannot reach its peers (waited %" PRIu64 " s)",
-                    (now_boot() - begun) / USEC_PER_SEC);
-}
 
 static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };

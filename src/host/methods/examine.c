@@ -21,6 +21,7 @@
 #include "disk/login-keys.h"
 #include "disk/outbox.h"
 #include "disk/schedule-dates.h"
+#include "host/facts-config.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
 #include "systemd/admin-timers.h"

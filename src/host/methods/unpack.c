@@ -7,8 +7,6 @@
 #include "unpack.h"
 
 #include <dirent.h>
-#include <limits.h>
-#include <sys/stat.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -17,8 +15,8 @@
 #include "deephaven/package.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
-#include "host/clients/client-folder.h"
 #include "host/clients/client-future.h"
+#include "host/clients/client-keep.h"
 #include "host/clients/member-trust.h"
 #include "host/edit-config.h"
 #include "host/scripts/script.h"
@@ -106,131 +104,6 @@ static int unpack_clients(const Call *c, const Stage *s, Error **reterr) {
 /* A new node may have clients of the cluster already, and the packager overwrites their folders. Their endpoints and
  * cacert are the site's: they are put back, links as links, and edited at the end of the job like any other host's. */
 
-typedef struct KeptFile {
-        char *at;          /* in the copies, without links */
-        char *link, *text; /* one of the two */
-        struct stat st;
-} KeptFile;
-
-typedef struct KeptClients {
-        KeptFile *files;
-        size_t n;
-} KeptClients;
-
-static void kept_clients_done(KeptClients *kept) {
-        for (size_t i = 0; i < kept->n; i++) {
-                free(kept->files[i].at);
-                free(kept->files[i].link);
-                free(kept->files[i].text);
-        }
-        free(kept->files);
-}
-
-static int keep_path(KeptClients *kept, const char *at, const char *text) {
-        KeptFile *f;
-        char target[PATH_MAX];
-        ssize_t n;
-
-        kept->files = xreallocarray(kept->files, kept->n + 1, sizeof(KeptFile));
-        f = kept->files + kept->n++;
-        *f = (KeptFile){ .at = xstrdup(at) };
-        if (lstat(at, &f->st) < 0)
-                return -errno;
-        if (!S_ISLNK(f->st.st_mode)) {
-                f->text = xstrdup(text);
-                return 0;
-        }
-
-        n = readlink(at, target, sizeof(target));
-        if (n < 0)
-                return -errno;
-        f->link = xstrndup(target, (size_t) n);
-        return 0;
-}
-
-/* Returns the copy of the directory that a path of the host is in. */
-static int copy_of_parent(const Stage *s, const char *path, char **ret) {
-        _cleanup_free_ char *parent = xstrndup(path, (size_t) (strrchr(path, '/') - path));
-
-        return stage_path(s, parent, ret, NULL);
-}
-
-/* Keeps the file's entry in its folder, and if that is a link its target too. */
-static int keep_file(const Stage *s, const ClientFile *f, KeptClients *kept, Error **reterr) {
-        _cleanup_free_ char *folder = NULL, *entry = NULL;
-        int r;
-
-        if (!f->text || copy_of_parent(s, f->path, &folder) < 0)
-                return 0;
-        entry = format("%s%s", folder, strrchr(f->path, '/'));
-
-        r = keep_path(kept, entry, f->text);
-        if (r >= 0 && f->copy && !streq(f->copy, entry))
-                r = keep_path(kept, f->copy, f->text);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be examined: %s", f->path, strerror(-r));
-        return 0;
-}
-
-static int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, Error **reterr) {
-        _cleanup_(client_folders_done) ClientFolders folders = {};
-        int r;
-
-        r = client_folders_read(s, &folders, reterr);
-        if (r < 0)
-                return r;
-
-        for (const ClientFolder *f = folders.items; f < folders.items + folders.n; f++) {
-                if (!membership_is_listed(m, f->endpoints.text ?: "")) /* it is of another cluster, or of no use */
-                        continue;
-                r = keep_file(s, &f->endpoints, ret, reterr);
-                if (r < 0)
-                        return r;
-                for (size_t i = 0; i < f->n_cacerts; i++) {
-                        r = keep_file(s, f->cacerts + i, ret, reterr);
-                        if (r < 0)
-                                return r;
-                }
-        }
-        return 0;
-}
-
-static int put_back(const KeptFile *f) {
-        _cleanup_free_ char *present = NULL;
-        struct stat st;
-
-        /* The link need not be durable: it is in the copies, of which a snapshot is taken next. */
-        if (f->link) {
-                if ((unlink(f->at) < 0 && errno != ENOENT) || symlink(f->link, f->at) < 0 ||
-                    lchown(f->at, f->st.st_uid, f->st.st_gid) < 0)
-                        return -errno;
-                return 0;
-        }
-
-        if (lstat(f->at, &st) < 0 || st.st_mode != f->st.st_mode || st.st_uid != f->st.st_uid ||
-            st.st_gid != f->st.st_gid)
-                return write_file_durable(f->at, f->text, strlen(f->text), f->st.st_mode & 0777, f->st.st_uid,
-                                          f->st.st_gid);
-        if (read_file(f->at, PEM_SIZE_MAX, /* follow= */ false, &present, NULL) >= 0 && streq(present, f->text))
-                return 0;
-        return replace_file_durable(f->at, f->text, strlen(f->text));
-}
-
-static int clients_put_back(const Stage *s, const KeptClients *kept, Error **reterr) {
-        for (const KeptFile *f = kept->files; f < kept->files + kept->n; f++) {
-                _cleanup_free_ char *folder = xstrndup(f->at, (size_t) (strrchr(f->at, '/') - f->at)), *real = NULL;
-                int r;
-
-                /* The packager may have removed a folder, or put a link in its place. */
-                if (copy_of_parent(s, f->at + strlen(s->copies), &real) < 0 || !streq(real, folder))
-                        continue;
-                r = put_back(f);
-                if (r < 0)
-                        return fail(reterr, r, "%s cannot be restored: %s", f->at, strerror(-r));
-        }
-        return 0;
-}
-
 static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_(membership_done) Membership membership = {};
@@ -278,8 +151,6 @@ int unpack_run(const Call *c, json_t **ret, Error **reterr) {
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "The configuration of this node is in place: %i files", r);
         return r < 0 ? r : 0;
 }
-
-/* ---- on a member, in place of a new node ---- */
 
 static int empty_copy(const Stage *s, const char *folder, Error **reterr) {
         _cleanup_(closedirp) DIR *d = NULL;

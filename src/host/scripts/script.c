@@ -2,7 +2,6 @@
 
 #include "script.h"
 
-#include <glob.h>
 #include <limits.h>
 #include <sys/stat.h>
 
@@ -14,6 +13,7 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "covers.h"
+#include "data-folders.h"
 #include "deephaven/login-environment.h"
 #include "deephaven/package.h"
 #include "deephaven/vendor-scripts.h"
@@ -37,9 +37,6 @@
 #define JOB_GRACE (15 * USEC_PER_SEC) /* how much longer than the unit's own timeout dhetcd waits */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
 #define EXIT_EXEC 203 /* as in systemd.exec(5) */
-#define DATA_FOLDERS_VARIABLE "DHETCD_DATA_FOLDERS"
-#define FOLDERS_MAX 64U
-#define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/"
 
 static const char *program_of(const Script *s) {
         return basename(s->argv[0]);
@@ -85,49 +82,6 @@ static int run_masked(char *const *argv, const Config *config) {
 
 /* A script has no business with etcd's data, and sees an empty file system in its place. But it may check that the
  * folders are there, and whose they are. So its unit gets empty folders like the host's. */
-
-/* Returns the assignment for the unit's environment that describes the host's folders. Each folder is a word
- * "UID:GID:MODE:PATH", after the one that it is in. Caller frees. */
-static char *data_folders_describe(void) {
-        static const char patterns[] = DH_ETCD_DATA_PARENT "{,/*,/*/member}";
-        _cleanup_(globfree) glob_t found = {};
-        _cleanup_strv_ char **words = NULL;
-        _cleanup_free_ char *list = NULL;
-
-        (void) glob(patterns, GLOB_BRACE, NULL, &found);
-        for (size_t i = 0; i < found.gl_pathc && i < FOLDERS_MAX; i++) {
-                const char *path = found.gl_pathv[i];
-                struct stat st;
-
-                if (path[strspn(path, PLAIN_CHARACTERS)] != '\0' || strstr(path, ".dhetcd-") || stat(path, &st) < 0 ||
-                    !S_ISDIR(st.st_mode))
-                        continue;
-
-                strv_appendf(&words, "%u:%u:%o:%s", (unsigned) st.st_uid, (unsigned) st.st_gid, st.st_mode & 07777U,
-                             path);
-        }
-
-        list = strv_join(words, " ");
-        return format(DATA_FOLDERS_VARIABLE "=%s", list);
-}
-
-/* In the script's unit: makes the folders that the environment describes, as far as that is possible. */
-static void data_folders_make(void) {
-        _cleanup_free_ char *list = xstrdup(getenv(DATA_FOLDERS_VARIABLE) ?: "");
-        char *saved = NULL;
-
-        (void) unsetenv(DATA_FOLDERS_VARIABLE);
-
-        for (char *word = strtok_r(list, " ", &saved); word; word = strtok_r(NULL, " ", &saved)) {
-                unsigned uid, gid, mode;
-                int path = 0;
-
-                if (sscanf(word, "%u:%u:%o:%n", &uid, &gid, &mode, &path) != 3 || path == 0)
-                        return;
-                if (mkdir(word + path, 0700) < 0 || chown(word + path, uid, gid) < 0 || chmod(word + path, mode) < 0)
-                        return;
-        }
-}
 
 static int complete_sandbox(Error **reterr) {
         int r;

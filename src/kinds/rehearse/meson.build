@@ -6,4 +6,5 @@ kind_sources += files(
   'problems.c',
   'scratch.c',
   'state.c',
+  'unready.c',
 )

@@ -4,23 +4,21 @@
  * form an empty cluster of their own, and what the members and clients would have afterwards is tried on copies. It has
  * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
 
-#include <assert.h>
-
 #include "basic/error.h"
-#include "engine/steps/generate.h"
-#include "engine/steps/nodes.h"
-#include "hooks/client-servers.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/notes.h"
 #include "engine/recover/undo-job.h"
+#include "engine/steps/generate.h"
 #include "estimate.h"
-#include "kinds/add/add.h"
+#include "hooks/client-servers.h"
 #include "installer/install.h"
+#include "kinds/add/add.h"
 #include "problems.h"
 #include "scratch.h"
 #include "state.h"
+#include "unready.h"
 
 #define SCRATCH_GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
 
@@ -48,91 +46,6 @@ static uint64_t slowest_link(const View *v) {
                         if (peer->rate > 0 && (rate == 0 || peer->rate < rate))
                                 rate = peer->rate;
         return rate;
-}
-
-/* New nodes that still lack Deephaven or etcd. A rehearsal runs no script on them, and tries all the rest. */
-
-static bool a_node_is_tried(const Work *w) {
-        return roster_next(&w->roster, HOSTS_TRIED, NULL);
-}
-
-static bool is_unready(const View *v, const ViewHost *h) {
-        if (!host_facts_known(&h->facts))
-                return false;
-        if (view_node_lacks_etcd(h) && !h->facts.scripts_write_elsewhere) /* otherwise a script may bring etcd */
-                return true;
-
-        return view_awaits_installer(v, h) || !host_has_deephaven(&h->facts);
-}
-
-/* Sets Host.untried after the preflight, and logs what is not tried. */
-static int unready_mark_nodes(Work *w, const View *v, Error **reterr) {
-        bool partial = false;
-
-        FOREACH_HOST (node, w, HOSTS_NEW) {
-                const ViewHost *h = view_host(v, node->address);
-                _cleanup_free_ char *what = NULL;
-
-                if (!h || !is_unready(v, h))
-                        continue;
-
-                what = format("the scripts, etcd and TLS on %s, because it %s", h->address, view_node_lacks(v, h));
-
-                problems_log_untried(w, what);
-                node->untried = partial = true;
-        }
-        return NOTE(w, job_notes, partial, partial, reterr);
-}
-
-static bool a_node_has_deephaven(const Work *w) {
-        FOREACH_HOST (node, w, HOSTS_NEW)
-                if (host_has_deephaven(&node->facts))
-                        return true;
-        return false;
-}
-
-/* The packager may compare its number with the host's address, so it gets the member's own. */
-static int call_packager(Work *w, Host *member, UnpackRequest unpack, Error **reterr) {
-        _cleanup_free_ char *number = format("%u", place_in_package(w, member)),
-                            *cluster = work_initial_cluster(w, NULL);
-        _cleanup_json_ json_t *values =
-                JSON_STRINGS("name", member->name, "initial-cluster", cluster, "initial-cluster-state", "existing");
-        int r;
-
-        unpack.number = number;
-        unpack.values = values;
-        const TryUnpackRequest request = {
-                .unpack = &unpack,
-                .cluster_id = w->roster.cluster_id,
-                .without_clients = !a_node_has_deephaven(w),
-        };
-        r = host_try_unpack(member->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
-        if (r < 0 && r != -ECANCELED)
-                return fail_prefix(reterr, r,
-                                   "in place of a new node, on copies and without systemd, monit or a network");
-        return r;
-}
-
-/* Runs the packager on a member's host in place of the new nodes. That host must have got the package. */
-static int unready_try_packager(Work *w, Error **reterr) {
-        _cleanup_(membership_record_done) MembershipRecord membership = {};
-        _cleanup_json_ json_t *settings = NULL;
-        Host *source = settings_source(w), *member = work_this_host(w);
-        int r;
-
-        assert(source);
-
-        if (!host_is_member(member)) /* this host may lack etcd's account, too */
-                member = source;
-
-        r = host_settings(source->client, w->job, CALL_TIMEOUT, &settings, reterr);
-        if (r < 0)
-                return r;
-
-        nodes_membership(w, NODES_DURING_JOB, &membership);
-
-        work_progress(w, "no new node is ready, so config_packager.sh runs on copies on %s", member->address);
-        return call_packager(w, member, (UnpackRequest){ .settings = settings, .membership = &membership }, reterr);
 }
 
 static int choose_port(Work *w, View *v, Error **reterr) {
