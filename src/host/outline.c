@@ -10,10 +10,9 @@
 #include "deephaven/yaml/config-yaml.h"
 
 #define NAMES_MAX 256U
-#define ENTRIES_MAX 2048U
 #define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
-/* The folders belong to other accounts, whose links are not followed. */
+/* Lists the files whose names need no quoting, except for those of dhetcd. */
 static char **plain_paths_in(const char *folder) {
         _cleanup_strv_ char **names = NULL, **paths = NULL;
         _cleanup_free_ char *real = NULL;
@@ -35,15 +34,8 @@ static char **plain_paths_in(const char *folder) {
         return TAKE_PTR(paths);
 }
 
-static void add_outline_paths(json_t *outline, char *const *paths) {
-        STRV_FOREACH (path, paths)
-                if (json_object_size(outline) < ENTRIES_MAX)
-                        (void) json_object_set_new(outline, *path, json_string(""));
-}
-
 json_t *host_outline(void) {
-        static const char *const folders[] = { "/etc/systemd/system/" DH_ETCD_UNIT ".d", (DH_ETCD_LATEST),
-                                               (DH_CLIENT_DIR) };
+        _cleanup_strv_ char **drop_ins = plain_paths_in("/etc/systemd/system/" DH_ETCD_UNIT ".d");
         _cleanup_free_ char *text = NULL;
         json_t *outline = NULL;
         size_t size;
@@ -52,15 +44,7 @@ json_t *host_outline(void) {
             config_own_settings_read(text, size, &outline) < 0)
                 outline = json_object();
 
-        for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
-                _cleanup_strv_ char **paths = plain_paths_in(folders[i]);
-
-                add_outline_paths(outline, paths);
-                STRV_FOREACH (path, paths) {
-                        _cleanup_strv_ char **below = plain_paths_in(*path);
-
-                        add_outline_paths(outline, below);
-                }
-        }
+        STRV_FOREACH (path, drop_ins)
+                (void) json_object_set_new(outline, *path, json_string(""));
         return outline;
 }
