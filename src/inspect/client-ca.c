@@ -4,8 +4,10 @@
 
 #include "basic/digest.h"
 #include "basic/names.h"
+#include "deephaven/installer.h"
 #include "deephaven/package-check.h"
 #include "deephaven/tls/package-tls.h"
+#include "installation.h"
 #include "restart-need.h"
 
 /* ---- the question ---- */
@@ -104,12 +106,46 @@ void client_update_done(ClientUpdate *update) {
         free(update->unpack);
 }
 
-static char *make_copy_command(const char *host) {
+static char *make_scp_command(const char *host) {
         const char *word = shell_word(host, "HOST");
 
         if (strchr(word, ':'))
                 return format("scp -p " DH_PACKAGE " 'root@[%s]:" DH_PACKAGE "'", word);
         return format("scp -p " DH_PACKAGE " root@%s:" DH_PACKAGE, word);
+}
+
+/* Root often cannot log in to a node, but the installer's user has to, with sudo. Returns NULL if this host has no
+ * installer that knows the node. */
+static char *make_installer_copy_command(const char *host) {
+        _cleanup_free_ char *dir = find_installer_dir();
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_(installer_done) Installer i = {};
+        const char *route, *user;
+        const CnfNode *node;
+
+        if (!host || !dir || installer_find(dir, &i, NULL) < 0 ||
+            cluster_cnf_nodes(i.cnf, &cnf_system_resolver, &nodes) < 0)
+                return NULL;
+
+        node = cnf_nodes_find(nodes, host);
+        if (!node)
+                return NULL;
+
+        route = node->route ?: host;
+        if (!node->route && node->spellings)
+                route = node->spellings[0];
+        user = installer_user_setting(&i, "DH_SSH_USER") ?: i.user;
+        if (i.uid == 0 && streq(user, "root"))
+                return make_scp_command(route);
+
+        return format("sudo -u %s ssh %s@%s \"sudo sh -c 'umask 077; cat >" DH_PACKAGE "'\" <" DH_PACKAGE,
+                      SHELL_USER(i.user, "USER"), SHELL_USER(user, "USER"), shell_word(route, "HOST"));
+}
+
+static char *make_copy_command(const char *host, bool from_here) {
+        char *command = from_here ? make_installer_copy_command(host) : NULL;
+
+        return command ?: make_scp_command(host);
 }
 
 /* The host already has an older package at the same path, which the packager would unpack without an error. */
@@ -124,7 +160,8 @@ ClientUpdate client_update_from_here(const char *host) {
         int r;
 
         r = digest_file(DH_PACKAGE, digest);
-        return (ClientUpdate){ NULL, make_copy_command(host), make_unpack_command(r < 0 ? NULL : digest) };
+        return (ClientUpdate){ NULL, make_copy_command(host, /* from_here= */ true),
+                               make_unpack_command(r < 0 ? NULL : digest) };
 }
 
 ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
@@ -140,13 +177,13 @@ ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
         /* The view at the end of a job has no digests. A job keeps the package of its own host up to date. */
         if (!source)
                 return client_update_from_here(node->host);
-        return (ClientUpdate){ source->address, make_copy_command(node->host),
+        return (ClientUpdate){ source->address, make_copy_command(node->host, source->this_host),
                                make_unpack_command(source->facts.package_digest) };
 }
 
 void client_update_add_tasks(const ClientUpdate *update, const char *host, const char *why, Tasks *tasks) {
         tasks_add_on(tasks, update->source, "copy-package",
-                     format("%s. Copy the configuration package there, with scp or in any other way", why),
+                     format("%s. Copy the configuration package there, with this command or in any other way", why),
                      xstrdup(update->copy));
         tasks_add_on(tasks, host, "clients", format("Unpack the new client files on %s", host ?: "each of those hosts"),
                      xstrdup(update->unpack));

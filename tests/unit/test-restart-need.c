@@ -295,7 +295,8 @@ static char *describe_report(const View *v, bool changed_members) {
         "restart: Restart the Deephaven processes on " host ": db_dis started before " why RESTART_ALL
 
 #define UPDATE(files)                                                                                                  \
-        "copy-package: On " OUTSIDE ", " files " lack the new CA. Copy the configuration package there, with scp or "  \
+        "copy-package: On " OUTSIDE ", " files                                                                         \
+        " lack the new CA. Copy the configuration package there, with this command or "                                \
         "in any other way [scp -p " DH_PACKAGE " root@" OUTSIDE ":" DH_PACKAGE "]\n"                                   \
         "clients: Unpack the new client files on " OUTSIDE " [cd " DH_SYSCONFIG_DIR " && echo 'SHA256 "                \
         "dh_etcd_config.tgz' | sha256sum --check && " DH_CONFIG_PACKAGER " etcd unpackage-client]"
