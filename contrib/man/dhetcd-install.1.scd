@@ -198,7 +198,8 @@ before the job, if the node's version is unknown, or if the service name could b
 *dh_monit*, such as "all". It starts monit itself only on hosts with dhetcd.
 
 If the installer has stopped an etcd member, the job tries once to start it, provided that its configuration,
-data and minor version are unchanged and the installer was not canceled. A recovery follows the rules for services.
+data and minor version are unchanged and the installer was not canceled. After a crash or a reboot, the member is
+started only if the job may also start Deephaven's services; _guarantees.md_ lists the exceptions.
 
 # REPLACING A MEMBER
 

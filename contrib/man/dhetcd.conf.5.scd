@@ -15,8 +15,9 @@ _/etc/dhetcd/dhetcd.conf.d/\*.conf_
 All settings are optional. The main file is read first, and then up to 256 drop-ins in order of their names, including those
 of *dhetcd-setup*(1). The last value wins. *dhetcd config* shows the result, and reports lines that have no effect.
 
-A job uses the settings that its own host had when it was requested. Only *DataDirectory=* and the [scripts] section are read
-on each host. An invalid value refuses the job.
+A job reads the settings of its own host when it starts, and again when it is recovered. Only these are fixed when it is
+requested: *Restart=*, *MoveDataAside=*, *RequireOdd=* and *WaitTimeoutSec=*. Each host uses its own *DataDirectory=* and
+its own [scripts] section. An invalid value refuses the job.
 
 # SYNTAX
 
