@@ -393,14 +393,14 @@ int verb_schedule(int argc, char **argv) {
         k = args.rehearse ? rehearse_now(nodes) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
-        if (args.rehearse && now_real() >= dates[0]) {
-                fprintf(stderr, "dhetcd: The scheduled time passed while the checks ran; nothing was scheduled\n");
-                return EXIT_FAILED;
-        }
 
         k = args.check ? plan_job(schedule_kind(&args.options), nodes, window, PLAN_REFUSAL) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
+        if ((args.rehearse || args.check) && now_real() >= dates[0]) {
+                fprintf(stderr, "dhetcd: The scheduled time passed while the checks ran; nothing was scheduled\n");
+                return EXIT_FAILED;
+        }
 
         if (args.installer_dir && !args.check)
                 announce_version();

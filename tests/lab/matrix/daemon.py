@@ -23,7 +23,7 @@ HELD_AT = "run.preflight.before-intent"
 ELSEWHERE = ("host.Examine.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
-             "host.DeliverBackup.", "host.TryUnpack.", "host.TryMember.", "host.PruneData.",
+             "host.DeliverBackup.", "host.TryUnpack.", "host.TryScripts.", "host.TryMember.", "host.PruneData.",
              "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.", "host.ReadDatabase.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 

@@ -302,7 +302,7 @@ class Rights(LabCase):
                      and e.get("DHETCD_PHASE") in ("done", "skipped")]
         self.assertEqual(generated, ["done"])
 
-        soon = time.strftime("%H:%M:%S", time.gmtime(time.time() + 20))  # the hosts' clocks are UTC
+        soon = time.strftime("%H:%M:%S", time.gmtime(time.time() + 30))  # the hosts' clocks are UTC
         done = self.as_user("alice", "dhetcd", "schedule", address(4), "--on", f"*-*-* {soon}")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.wait("the scheduled job has ended", lambda: address(4) in self.newest_job()["nodes"]

@@ -227,7 +227,7 @@ class Schedule(LabCase):
         self.assert_unchanged(self.before, self.list_before)
 
     def test_5_unhealthy_in_between(self):
-        self.schedule(address(2), "--on", f"*-*-* {clock(15)}", "--retry")
+        self.schedule(address(2), "--on", f"*-*-* {clock(25)}", "--retry")
         self.lab.exec("dh1", ["systemctl", "stop", "dh-etcd"])
         try:
             self.wait_job("refused")

@@ -66,7 +66,7 @@ class ScheduledInstaller(LabCase):
         self.assertEqual(self.dhetcd("schedule", "--json=short").stdout.strip(), "[]")
 
         self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/agent.conf", f"[scripts]\nEnvironment=SSH_AUTH_SOCK={AGENT}\n")
-        self.schedule("--on", clock(20), "--until", clock(900), f"--installer-dir={DIR}")
+        self.schedule("--on", clock(45), "--until", clock(900), f"--installer-dir={DIR}")
         self.wait("the job has ended", lambda: any(json.loads(j)["ended_usec"] for j in self.job_files("dh1")), 240)
         job = self.newest_job()
         self.assertEqual((job["kind"], job["state"]), ("grow", "succeeded"), job["text"])

@@ -123,7 +123,7 @@ class ScheduledReplacement(LabCase):
 
     def test_with_the_installer(self):
         self.lab.write("dh1", CNF, provision.cluster_cnf(self.lab.hosts[:3]))
-        self.said("schedule", "replace", "--yes", "--on", clock(30), AT, OLD, NEW)
+        self.said("schedule", "replace", "--yes", "--on", clock(40), AT, OLD, NEW)
         job = self.scheduled_job()
         self.assertEqual((job["state"], job["kind"]), ("succeeded", "replace-install"), job["text"])
         self.assertEqual(set(self.voters()), {address(1), address(2), NEW})

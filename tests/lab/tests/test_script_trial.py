@@ -6,6 +6,7 @@ import unittest
 import sites
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, address
 from test_replace_with_installer import NEW as SUCCESSOR, OLD, ReplacementCase
+from test_schedule import clock
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT
 
@@ -82,6 +83,12 @@ class Refusals(TrialCase):
         self.assertRegex(self.book(), f"warning: {FAILED}.*{GOES_ON}")
         self.lab.break_script("dh1", "config_generator", "fail")
         self.assertIn(FAILED, self.book(expect=REFUSED))
+
+    def test_time_passes_during_the_trial(self):
+        self.lab.break_script("dh1", "config_generator", "trial-slow-10")
+        said = self.said("schedule", "--on", clock(10), AT, *NEW, expect=REFUSED)
+        self.assertIn("The scheduled time passed while the checks ran", said)
+        self.assertEqual(self.said("schedule", "--json=short"), "[]")
 
     def test_generator_hangs(self):
         self.lab.write("dh1", SETTINGS, "[job]\nStepTimeoutSec=5\n")
