@@ -204,7 +204,8 @@ These options apply to *schedule*.
 	Rehearse now, and create the schedule only if that passes. A replacement cannot be rehearsed.
 
 *--no-check*
-	Skip the checks now. They still run at the scheduled time.
+	Skip the checks now, including the trial of the Deephaven scripts. The job still makes its own checks at the
+	scheduled time.
 
 ## Renewing certificates
 
