@@ -149,8 +149,10 @@ static void note_interruption(Work *w, const TxnRecords *records) {
         if (txn_find_newest(records, TXN_RECORD_FAILED) && !NOTES(w, job_notes).interrupted)
                 return;
 
+        /* An empty log is recovered only at once, by ExecStopPost=. After a boot, such a job simply starts. */
         window_note_interruption(w, by_host ? INTERRUPTED_HOST : INTERRUPTED_WORKER,
-                                 records->n_items > 0 ? (uint64_t) records->items[records->n_items - 1].time : 0);
+                                 records->n_items > 0 ? (uint64_t) records->items[records->n_items - 1].time
+                                                      : now_real());
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
