@@ -337,8 +337,8 @@ FAULTS = {
                        lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
     "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
     "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
-    "ssh-breaks-late": Fault("error", lambda site, call: site.scenario.scheduled and call.method == "copy",
-                             break_connection_late),
+    "ssh-breaks-late": Fault("error", lambda site, call: site.scenario.scheduled and call.method == "copy"
+                             and site.scenario.window == WINDOW, break_connection_late),
     "ssh-warns": Fault("short", lambda site, call: call.method == "check", warn_of_connection),
     "command-lingers": Fault("short", lambda site, call: call.is_installer_phase(), leave_command(280 * SECOND)),
     "command-hangs": Fault("error", lambda site, call: call.is_installer_phase(), leave_command(FOREVER)),
