@@ -22,9 +22,15 @@ static bool was_member(const JobView *view, const Job *j, const RosterHost *host
         return host->member_id != 0 && !(j->kind->adds && strv_contains(j->record.order.nodes, host->address));
 }
 
+/* The job repeats one that has added the nodes. It changes no member then, and has no roster of its own. */
+static bool were_added_earlier(const JobView *view) {
+        return view->interrupted_job && view->interrupted_job->added;
+}
+
 static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host) {
-        if (view->interrupted_job && strv_contains(view->interrupted_job->added, host->address))
-                return json_true();
+        if (were_added_earlier(view))
+                return json_boolean(was_member(view, j, host) ||
+                                    strv_contains(view->interrupted_job->added, host->address));
         if (j->kind->rehearses || j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK)
                 return json_boolean(was_member(view, j, host));
         if (j->state == JOB_SUCCEEDED && view->notes.members)
@@ -33,7 +39,8 @@ static const json_t *is_member_after(const JobView *view, const Job *j, const Ro
 }
 
 static void add_hosts(JobView *view, const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *path = format("%s/%s/plan.json", jobs_dir, j->id);
+        const char *owner = were_added_earlier(view) ? view->interrupted_job->job : j->id;
+        _cleanup_free_ char *path = format("%s/%s/plan.json", jobs_dir, owner);
         json_t *json = NULL;
         RosterRecord roster;
         JobHost *hosts;
