@@ -95,7 +95,7 @@ class ServiceUser(LabCase):
         self.addCleanup(self.lab.exec, "dh1", ["tee", "/home/dh_service/prod.cnf"], input=CNF)
         self.assertRegex(self.typed("plan", expect=REFUSED), r"CORP\\svc@dh2 fails: .*Permission denied")
 
-        self.lab.exec("dh2", ["sh", "-ec", r"""sed -i 's/^dh_service\(:.*\)/&\nCORP\\svc\1/' /etc/passwd /etc/shadow"""])
+        self.lab.exec("dh2", ["sed", "-i", r"s/^dh_service\(:.*\)/&\nCORP\\svc\1/", "/etc/passwd", "/etc/shadow"])
         self.assertNotIn("could not be checked", self.typed("plan"))
 
     def test_2_only_the_owner_lends_an_agent(self):
