@@ -157,7 +157,7 @@ static void start_follower(Followers *f, const char *unit) {
         r = sd_bus_call_method(f->store->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", &error,
                                &reply, "ss", unit, "fail");
         if (r < 0) {
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .unit = unit, .error = r },
+                log_event(EVENT_UNIT_ERROR, LOG_WARNING, &(EventContext){ .unit = unit, .error = r },
                           "%s could not be started to follow its job: %s", unit, error.message ?: strerror(-r));
                 return;
         }
