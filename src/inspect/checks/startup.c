@@ -367,8 +367,9 @@ void check_other_etcd(Examiner *e, const ViewHost *h) {
         if (h->facts.other_etcd.running)
                 f = finding_add(e, h->address, NULL, "%s is enabled and running, and a port of etcd is in use", unit);
         else
-                f = finding_add(e, h->address, NULL, "%s is stopped, but enabled, so the next boot starts it", unit,
-                                advise_text("If it has ports of its own, start it now"));
+                f = finding_add(
+                        e, h->address, NULL, "%s is stopped, but enabled, so the next boot starts it", unit,
+                        advise_text("Disable that unit. Start it instead only if you need it, and it has other ports"));
         finding_command(f, h->address, "systemctl disable --now %s", unit);
 }
 
