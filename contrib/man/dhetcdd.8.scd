@@ -57,7 +57,7 @@ The group _dhetcd_ is for operators. It has add-node, rollback, schedule, instal
 stop *dhetcd-add@.service*(8). An operator could thereby cancel other pending systemd jobs with *--job-mode=flush*. To
 prevent that, deny _org.freedesktop.systemd1.manage-units_ to the group, which can still use *dhetcd add*.
 
-*dhetcd schedule* runs the Deephaven scripts on copies, so without *--no-check* it also needs the action of the job itself.
+Scheduling a job runs the Deephaven scripts on copies, so it also needs the action of that job, unless you skip the checks.
 
 The group _dhetcd-ssh_ is for logins from other hosts. It has host-manage and inspect, which is equivalent to root
 access. With dbus-daemon 1.12, run *systemctl reload dbus* after you add a user to it.
