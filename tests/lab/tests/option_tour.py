@@ -90,7 +90,7 @@ TOUR = [
     Command(f"rescue --yes-i-lose-quorum --compact --from-snapshot={{backup}} --without-authentication {JOB} {LOCAL}",
             before="lose_quorum"),
 
-    Command(f"setup --yes --mail=root --nights {DIR} {LOCAL}"),
+    Command(f"setup --yes --trust-script-owner --mail=root --nights {DIR} {LOCAL}"),
     Command("setup --yes --package=/root/backup.tar", REFUSED),
     Command(f"abandon --yes {C}"),
     Command("setup --yes --remove --all"),
