@@ -164,8 +164,8 @@ typedef struct HostFacts {
                 const char *settings_error; /* why that is missing, or why a file that it names cannot be read */
         } config;
         /* What hosts may have in common beside the shared settings: { KEY: s } for the directories and URLs of
-         * config.yaml, with "${address}" for the member's own, and { PATH: "" } for drop-ins of the unit, client
-         * folders and their files, and the files beside config.yaml. */
+         * config.yaml, with "${address}" for the member's own, and { PATH: "" } for each of the drop-ins of
+         * dh-etcd.service. */
         const json_t *outline;
 
         const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
