@@ -224,7 +224,7 @@ class Later(ChecksCase):
         url = f"https://{self.removed}"
         self.sh(self.removed, f"""name=$(sed -n "s/^name: *//p" {CONFIG} | tr -d "'")
             sed -i --follow-symlinks "s|^initial-cluster:.*|initial-cluster: $name={url}:2380|" {CONFIG}
-            systemctl start dh-etcd""")
+            systemctl enable --now dh-etcd""")
         self.sh("dh1", f"sed -i '1i {url}:2379' {CLIENTS}/root/endpoints")
         self.clients_work = False
 
