@@ -122,6 +122,8 @@ verifies none, is left alone. Clients that a new node already has keep their fil
 Symbolic links are preserved, and their targets are edited. A link of root may point anywhere except into _/usr_, the
 system certificates or the member's own files. A link of another user may point only to that user's files under
 _/etc/sysconfig/deephaven/etcd_. Any other link refuses the job, except a _cacert_ that does not have to change.
+In the configuration package, a _cacert_ that links to a member's _cert-file_ becomes a file of its own when it has to
+change.
 
 # SERVERS THAT ARE ONLY CLIENTS
 

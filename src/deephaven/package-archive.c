@@ -411,3 +411,12 @@ void package_entry_set_data(PackageEntry *e, const void *data, size_t size) {
         archive_entry_set_size(e->metadata, (int64_t) size);
         archive_entry_sparse_clear(e->metadata);
 }
+
+void package_entry_make_file(PackageEntry *link, const PackageEntry *model) {
+        struct archive_entry *metadata = check_alloc(archive_entry_clone(model->metadata));
+
+        archive_entry_copy_pathname(metadata, archive_entry_pathname(link->metadata));
+        archive_entry_free(link->metadata);
+        link->metadata = metadata;
+        package_entry_set_data(link, "", 0);
+}

@@ -43,6 +43,9 @@ void package_archive_remove(PackageArchive *p, const char *path);
 
 void package_entry_set_data(PackageEntry *e, const void *data, size_t size);
 
+/* Turns a link into an empty regular file that has the owner, mode and other metadata of `model`. */
+void package_entry_make_file(PackageEntry *link, const PackageEntry *model);
+
 static inline bool package_entry_is_file(const PackageEntry *e) {
         return e->data;
 }

@@ -519,6 +519,39 @@ static void test_merge(void **state) {
         merge_and_expect(ARCHIVE_FORMAT_TAR_PAX_INTERCHANGE, 0, "value");
 }
 
+/* etcd sends all that is in its cert-file, so another member's certificate must not get there through a link. */
+static void test_merge_cacert_that_links_to_a_cert_file(void **state) {
+        _cleanup_free_ char *with_key =
+                                    format("%s-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", ca_new),
+                            *both = format("%s" TRUST_MARK "%s", ca_new, ca_old);
+        const TlsFacts tls = { .client.chain = ca_old };
+        const MembershipRecord request = { .members = &(NodeRecord){ "10.0.0.1", .tls = &tls }, .n_members = 1 };
+        _cleanup_(membership_done) Membership members = {};
+        Item items[] = {
+                { .path = "dh-etcd/client/root/password", .data = "same" },
+                { .path = "dh-etcd/client/root/cacert",
+                  .type = AE_IFLNK,
+                  .mode = 0777,
+                  .link = "../../server/own.pem" },
+                { .path = "dh-etcd/server/own.pem", .data = with_key },
+                { .path = "dh-etcd/server/config.yaml",
+                  .data = CONFIG("2") "client-transport-security:\n  cert-file: /etc/etcd/dh/latest/own.pem\n" },
+        };
+
+        pack(items, ELEMENTSOF(items));
+        put_password("root", "same", 4);
+
+        /* The link stays as long as the clients need nothing else. */
+        assert_true(package_merge(package, clients, &(Membership){}, NULL) >= 0);
+        expect_items(items, ELEMENTSOF(items));
+
+        assert_int_equal(membership_parse(&request, &members, NULL), 0);
+        assert_int_equal(package_merge(package, clients, &members, NULL), 1);
+        items[1] = (Item){ .path = "dh-etcd/client/root/cacert", .data = both };
+        expect_items(items, ELEMENTSOF(items));
+        assert_int_equal(package_merge(package, clients, &members, NULL), 0);
+}
+
 /* The same merge of the same package gives the same bytes on whatever host, at whatever time. */
 static void test_merge_is_reproducible(void **state) {
         static const Item items[] = { { .path = "dh-etcd/client/root/password", .data = "generated" } };
@@ -606,7 +639,7 @@ int main(void) {
                 test(test_inspect),       test(test_inspect_little), test(test_hostile),
                 test(test_too_many),      test(test_damaged),        test(test_no_tar),
                 test(test_bomb),          test(test_merge),          test(test_merge_is_reproducible),
-                test(test_merge_refuses), test(test_templates),
+                test(test_merge_refuses), test(test_templates),      test(test_merge_cacert_that_links_to_a_cert_file),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -53,6 +53,34 @@ static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, Er
         return r;
 }
 
+/* Edits a cacert that is a link to a member's own certificate. If it has to change, it becomes a file with the
+ * target's owner and mode. Only certificates are copied, because the target may also hold the member's key. */
+static int update_linked_trust(PackageEntry *link, const PackageEntry *target, const Membership *m, Error **reterr) {
+        _cleanup_(trust_edit_done) TrustEdit edit = {};
+        _cleanup_certificates_ Certificates trusted = {};
+        _cleanup_free_ char *before = NULL, *after = NULL;
+        TrustChanges changes;
+        int r;
+
+        r = certificates_parse(target->data, &trusted, reterr);
+        if (r < 0)
+                return r;
+        r = membership_trust_edit(m, TRUST_SERVERS, &edit);
+        if (r < 0)
+                return r;
+
+        before = certificates_format(&trusted);
+        r = trust_edit_apply(&edit, before, &after, &changes, reterr);
+        if (r < 0)
+                return r;
+        if (streq(before, after))
+                return 0;
+
+        package_entry_make_file(link, target);
+        package_entry_set_data(link, after, strlen(after));
+        return 1;
+}
+
 static bool has_left(const Membership *m, const char *address) {
         for (size_t i = 0; i < m->n_nodes; i++)
                 if (m->nodes[i].left && streq(m->nodes[i].address, address))
@@ -122,16 +150,18 @@ int package_update(PackageArchive *p, const Membership *m, Error **reterr) {
                 return r;
 
         for (size_t i = 0; i < p->n; i++) {
-                PackageEntry *endpoints = client_entry(p, i, "endpoints");
+                PackageEntry *e = p->entries + i, *endpoints = client_entry(p, i, "endpoints");
 
                 if (endpoints)
                         r = update_endpoints(endpoints, m);
-                else if (tls.roles[i] != 0)
-                        r = update_trust(p->entries + i, tls.roles[i], m, reterr);
-                else
+                else if (tls.roles[i] == 0)
                         continue;
+                else if (package_entry_is_file(e))
+                        r = update_trust(e, tls.roles[i], m, reterr);
+                else
+                        r = update_linked_trust(e, package_entry_follow(p, e), m, reterr);
                 if (r < 0)
-                        return fail_prefix(reterr, r, "entry '%s'", p->entries[i].path);
+                        return fail_prefix(reterr, r, "entry '%s'", e->path);
                 changed |= r;
         }
 

@@ -215,6 +215,26 @@ static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, Er
         return roles & TRUST_USERS ? trust_parse_unmarked(e->data, &t->users, reterr) : 0;
 }
 
+/* Gives TRUST_SERVERS to each client's cacert, and returns whether there is one. A link passes the role on to its
+ * target, unless that is a member's own certificate, which must not be edited. */
+static bool assign_cacerts(const PackageArchive *p, const FileNames *names, PackageTls *t) {
+        bool found = false;
+
+        for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
+                const PackageEntry *file;
+
+                if (!is_cacert_name(package_client_file(e)))
+                        continue;
+                file = package_entry_follow(p, e);
+                if (!is_text(file))
+                        continue;
+
+                t->roles[(is_own_certificate(p, file, names) ? e : file) - p->entries] |= TRUST_SERVERS;
+                found = true;
+        }
+        return found;
+}
+
 /* `missing` has the roles whose files were not found by name. The packager renames files, so the content has to
  * tell. */
 static int read_trust_files(const PackageArchive *p, unsigned missing, const FileNames *names, PackageTls *t,
@@ -223,7 +243,7 @@ static int read_trust_files(const PackageArchive *p, unsigned missing, const Fil
         unsigned previous_roles = 0;
 
         for (size_t i = 0; i < p->n; i++) {
-                const PackageEntry *e = p->entries + i;
+                const PackageEntry *e = p->entries + i, *file;
                 unsigned guessed = missing & (package_client_file(e) ? TRUST_SERVERS : TRUST_PEERS | TRUST_USERS),
                          roles;
                 int r;
@@ -236,13 +256,17 @@ static int read_trust_files(const PackageArchive *p, unsigned missing, const Fil
                 if (guessed != 0 && !is_own_certificate(p, e, names))
                         t->roles[i] = roles;
 
-                /* Parsing is slow, and most of these files are copies of one. */
-                if (roles == 0 || (previous && previous_roles == roles && streq(previous->data, e->data)))
+                if (roles == 0)
                         continue;
 
-                previous = e;
+                /* Parsing is slow, and most of these files are copies of one. */
+                file = package_entry_follow(p, e);
+                if (previous && previous_roles == roles && streq(previous->data, file->data))
+                        continue;
+
+                previous = file;
                 previous_roles = roles;
-                r = read_trusted(e, roles, t, reterr);
+                r = read_trusted(file, roles, t, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r, "entry '%s'", e->path);
         }
@@ -251,29 +275,27 @@ static int read_trust_files(const PackageArchive *p, unsigned missing, const Fil
 
 int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
         _cleanup_(file_names_done) FileNames names = {};
-        unsigned missing = TRUST_SERVERS;
+        unsigned missing = 0;
         int r;
 
         ret->roles = xcalloc(p->n + 1, sizeof(unsigned));
         ret->nodes = xcalloc(NODES_MAX, sizeof(PackageNode));
 
         for (size_t i = 0; i < p->n; i++) {
-                const PackageEntry *e = p->entries + i;
-                _cleanup_(config_yaml_freep) ConfigYaml *config = package_entry_read_config(e);
+                _cleanup_(config_yaml_freep) ConfigYaml *config = package_entry_read_config(p->entries + i);
 
-                if (config) {
-                        add_file_names(&config->client, &names);
-                        add_file_names(&config->peer, &names);
+                if (!config)
+                        continue;
+                add_file_names(&config->client, &names);
+                add_file_names(&config->peer, &names);
 
-                        r = read_node(p, i, config, ret, &missing, reterr);
-                        if (r < 0)
-                                return r;
-                } else if (is_cacert_name(package_client_file(e)) && is_text(package_entry_follow(p, e))) {
-                        ret->roles[package_entry_follow(p, e) - p->entries] |= TRUST_SERVERS;
-                        missing &= ~(unsigned) TRUST_SERVERS;
-                }
+                r = read_node(p, i, config, ret, &missing, reterr);
+                if (r < 0)
+                        return r;
         }
 
+        if (!assign_cacerts(p, &names, ret))
+                missing |= TRUST_SERVERS;
         if (ret->n_nodes == 0)
                 missing |= TRUST_PEERS;
 
