@@ -139,8 +139,7 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
         if (chosen == 0 && x->view.cluster.alarms.n_items == 0) {
                 w->needless = LITTLE_GAIN;
                 return note_summary(
-                        w, reterr, "nothing was changed, because no database would shrink by at least 10%% and 16 MiB",
-                        advise("To free space by permanently discarding old revisions", "dhetcd defrag --compact"));
+                        w, reterr, "nothing was changed, because no database would shrink by at least 10%% and 16 MiB");
         }
 
         if (chosen == 0)

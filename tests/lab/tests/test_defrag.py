@@ -66,6 +66,7 @@ class DefragThree(DefragCase):
         started = [self.etcd_started(h.name) for h in self.lab.hosts]
         said, job = self.defrag()
         self.assertIn("nothing was changed", said)
+        self.assertNotIn("--compact", said)
         self.assertEqual({s["state"] for s in job["steps"][1:]}, {"skipped"})
         self.assertEqual([self.etcd_started(h.name) for h in self.lab.hosts], started)
 
