@@ -15,10 +15,10 @@ static void add_tested(JobView *view, const EstimateNote *e) {
 
 static const char *describe_downtime(const EstimateNote *e) {
         if (e->installer_runs == 0)
-                return "no downtime from the installer, which this job does not run";
+                return "no downtime from the installer, which the real job does not run";
         if (e->installer_runs == 1)
-                return "may be down while the installer runs, after the nodes have joined";
-        return "may be down for the whole job, because the installer has to run twice";
+                return "may be down while the real job runs the installer, after the nodes have joined";
+        return "may be down throughout the real job, because the installer has to run twice";
 }
 
 static void add_restarts(JobView *view, const EstimateNote *e) {

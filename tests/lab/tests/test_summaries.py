@@ -23,7 +23,7 @@ class Summaries(Units, SiteCase):
     def test_rehearsal_and_success(self):
         said = self.said("rehearse", AT, *NEW)
         self.assertEqual(said.count("rehearsal passed"), 1, said)
-        self.assertIn("Deephaven: may be down for the whole job", said)
+        self.assertIn("Deephaven: may be down throughout the real job", said)
         estimate = self.shown()["estimate"]
         self.assertEqual((estimate["installer_runs"], estimate["restarts"], estimate["started"]), (2, 1, []))
 
