@@ -23,7 +23,8 @@ class InstallerSurprises(SiteCase):
         """Returns a job whose generator is running."""
         self.lab.break_script("dh1", "config_generator", mode)
         job = self.said("grow", AT, "--no-block", *NEW).split()[0]
-        self.wait("the generator runs", lambda: self.pids("[c]onfig_generator.sh"), 200)
+        seconds = {"hang": 2147483647, "slow": 5}[mode]  # The generator's trial does not wait.
+        self.wait("the generator waits", lambda: self.pids(f"^sleep {seconds}$"), 200)
         return job
 
     def cnf_commands(self):

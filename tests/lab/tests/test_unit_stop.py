@@ -42,7 +42,7 @@ class StopWithInstaller(Stops, SiteCase):
         self.lab.fix("dh1")
         self.lab.break_script("dh1", "config_generator", "hang")
         self.start(*NEW, options=["--no-block"])
-        self.wait_for_process("[c]onfig_generator.sh")
+        self.wait_for_process("^sleep 2147483647")  # The generator's trial, before the installer, does not hang.
         self.assertIn(("dh1", "configuration_server"), self.lab.missing_processes())
         self.systemctl("stop", *UNITS)
         job = self.shown()
