@@ -36,16 +36,22 @@ static int update_endpoints(PackageEntry *e, const Membership *m) {
         return set_text(e, text);
 }
 
-static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, Error **reterr) {
+static int edit_trust(const char *text, unsigned roles, const Membership *m, char **ret, Error **reterr) {
         _cleanup_(trust_edit_done) TrustEdit edit = {};
-        _cleanup_free_ char *text = NULL;
         TrustChanges changes;
         int r;
 
         r = membership_trust_edit(m, roles, &edit);
         if (r < 0)
                 return r;
-        r = trust_edit_apply(&edit, e->data, &text, &changes, reterr);
+        return trust_edit_apply(&edit, text, ret, &changes, reterr);
+}
+
+static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, Error **reterr) {
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        r = edit_trust(e->data, roles, m, &text, reterr);
         if (r < 0)
                 return r;
         r = set_text(e, text);
@@ -56,21 +62,16 @@ static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, Er
 /* Edits a cacert that is a link to a member's own certificate. If it has to change, it becomes a file with the
  * target's owner and mode. Only certificates are copied, because the target may also hold the member's key. */
 static int update_linked_trust(PackageEntry *link, const PackageEntry *target, const Membership *m, Error **reterr) {
-        _cleanup_(trust_edit_done) TrustEdit edit = {};
         _cleanup_certificates_ Certificates trusted = {};
         _cleanup_free_ char *before = NULL, *after = NULL;
-        TrustChanges changes;
         int r;
 
         r = certificates_parse(target->data, &trusted, reterr);
         if (r < 0)
                 return r;
-        r = membership_trust_edit(m, TRUST_SERVERS, &edit);
-        if (r < 0)
-                return r;
 
         before = certificates_format(&trusted);
-        r = trust_edit_apply(&edit, before, &after, &changes, reterr);
+        r = edit_trust(before, TRUST_SERVERS, m, &after, reterr);
         if (r < 0)
                 return r;
         if (streq(before, after))
