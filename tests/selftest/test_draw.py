@@ -28,13 +28,14 @@ class RealTests(unittest.TestCase):
 
     def test_the_core_takes_every_kind_to_both_ends(self):
         folders = {path.name for path in (LAB.parents[1] / "src/kinds").iterdir() if path.is_dir()}
-        tested = {test.split(".")[2].split("_", 2)[2].replace("_", "-")
-                  for test in self.core if test.startswith("test_kinds.")}
-        self.assertEqual(tested, folders, "each kind belongs to a class of tests/lab/tests/test_kinds.py")
-        self.assertEqual(set(importlib.import_module("kinds").KINDS), folders, "see tests/lab/tests/kinds.py")
+        tested = {test.split(".")[3].split("_", 2)[2].replace("_", "-")
+                  for test in self.core if ".test_kinds." in test}
+        self.assertEqual(tested, folders, "each kind belongs to a class of tests/lab/tests/recovery/test_kinds.py")
+        self.assertEqual(set(importlib.import_module("fixtures.kinds").KINDS), folders,
+                         "see tests/lab/tests/fixtures/kinds.py")
 
     def test_the_core_stops_a_unit_runs_a_timer_and_follows_the_next_steps(self):
-        modules = {test.split(".")[0] for test in self.core - draw.quick(self.classes)}
+        modules = {test.split(".")[1] for test in self.core - draw.quick(self.classes)}
         self.assertLessEqual({"test_unit_stop", "test_timers", "test_next_steps"}, modules)
 
     def test_every_draw_keeps_the_budget(self):
@@ -56,6 +57,14 @@ class RealTests(unittest.TestCase):
         ordered = {cls.name for cls in self.classes if len(cls.tests) > 1 and not cls.independent}
         self.assertFalse(ordered - allowed, "let each test run without the others, and declare independent = True")
         self.assertFalse(allowed - ordered, "remove these lines from tests/selftest/ordered-classes")
+
+    def test_no_module_imports_a_test_module(self):
+        for path in (LAB / "tests").rglob("*.py"):
+            self.assertNotRegex(path.read_text(), r"(?m)^\s*(from|import) .*\btest_", f"{path}: use the fixtures")
+
+    def test_module_names_are_unique(self):
+        names = [path.name for path in (LAB / "tests").rglob("test_*.py")]
+        self.assertCountEqual(names, set(names))
 
     def listed(self, *argv, **env):
         return subprocess.run([LAB / "run-tests", "--list", *argv], env={**os.environ, **env}, capture_output=True,
@@ -143,8 +152,9 @@ class Declarations(unittest.TestCase):
                 catalog.describe(type("Bad", (unittest.TestCase,), {"seconds": seconds}))
 
     def test_names(self):
-        classes = [made("A", 2), made("B", 1)]
-        for name, count in (("m", 3), ("A", 2), ("m.A", 2), ("A.test_01", 1), ("m.B.test_00", 1)):
+        classes = [made("A", 2), made("AB", 1), TestClass("d.n.D", ("d.n.D.test_00",))]
+        for name, count in (("m", 3), ("A", 2), ("m.A", 2), ("A.test_01", 1), ("m.AB.test_00", 1), ("d", 1),
+                            ("d.n.D.test_00", 1), ("tests/lab/tests/d/", 1), ("tests/lab/tests/d/n.py", 1)):
             self.assertEqual(len(catalog.named(classes, name)), count, name)
         with self.assertRaisesRegex(UsageError, "'C' not found"):
             catalog.named(classes, "C")

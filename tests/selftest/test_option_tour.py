@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A new verb or option needs a command in tests/lab/tests/option_tour.py."""
+"""A new verb or option needs a command in tests/lab/tests/fixtures/option_tour.py."""
 
 import pathlib
 import sys
@@ -7,7 +7,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lab/tests"))
 
-import option_tour  # noqa: E402
+from fixtures import option_tour  # noqa: E402
 
 
 class OptionTour(unittest.TestCase):

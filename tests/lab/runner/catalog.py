@@ -38,7 +38,8 @@ class Needs:
 
 @dataclasses.dataclass(frozen=True)
 class TestClass:
-    """`name` is MODULE.CLASS, `tests` are MODULE.CLASS.TEST in their order. tests/lab/README.md explains the rest."""
+    """`name` is DIRECTORY.MODULE.CLASS, and `tests` are the full names of its tests, in their order.
+    tests/lab/README.md explains the rest."""
 
     name: str
     tests: tuple[str, ...]
@@ -52,10 +53,13 @@ class TestClass:
 def load(folder: pathlib.Path) -> list[TestClass]:
     sys.path.insert(0, str(folder))
     classes = []
-    for path in sorted(folder.glob("test_*.py")):
-        values = vars(importlib.import_module(path.stem)).values()
+    for path in sorted(folder.rglob("test_*.py")):
+        if path.parent.parent != folder:
+            raise UsageError(f"{path} must be in one of the directories of {folder}")
+        module = f"{path.parent.name}.{path.stem}"
+        values = vars(importlib.import_module(module)).values()
         cases = [v for v in values if isinstance(v, type) and issubclass(v, unittest.TestCase)]
-        found = [describe(case) for case in cases if case.__module__ == path.stem]
+        found = [describe(case) for case in cases if case.__module__ == module]
         found = [cls for cls in found if cls.tests]
         if not found:
             raise UsageError(f"{path} has no test")
@@ -81,12 +85,10 @@ def describe(case: type[unittest.TestCase]) -> TestClass:
 
 
 def named(classes: list[TestClass], name: str) -> set[str]:
-    """The tests of MODULE, CLASS, MODULE.CLASS, CLASS.TEST or MODULE.CLASS.TEST."""
-    found = set()
-    for test in (test for cls in classes for test in cls.tests):
-        module, cls, method = test.split(".")
-        if name in (module, cls, f"{module}.{cls}", f"{cls}.{method}", test):
-            found.add(test)
+    """The tests that `name` selects. It consists of consecutive parts of DIRECTORY.MODULE.CLASS.TEST, or is the path of
+    a directory or module."""
+    parts = pathlib.PurePath(name).name.removesuffix(".py")
+    found = {test for cls in classes for test in cls.tests if f".{parts}." in f".{test}."}
     if not found:
-        raise UsageError(f"module, class or test '{name}' not found; see: tests/lab/run-tests --all --list")
+        raise UsageError(f"directory, module, class or test '{name}' not found; see: tests/lab/run-tests --all --list")
     return found

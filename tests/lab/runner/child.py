@@ -5,6 +5,7 @@ LOGS/TEST.log, and its result to FD as a line of JSON."""
 import faulthandler
 import json
 import os
+import pathlib
 import signal
 import sys
 import time
@@ -66,7 +67,7 @@ class Reporter(unittest.TestResult):
 def main() -> None:
     fd, logs, *tests = sys.argv[1:]
     os.set_inheritable(int(fd), False)
-    sys.path[0] = os.getcwd()
+    sys.path[:1] = [os.getcwd(), str(pathlib.Path(__file__).resolve().parents[1])]  # the tests, and dhlab
     reporter = Reporter(int(fd), logs, tests)
     faulthandler.register(signal.SIGTERM, chain=True)  # the log of a test that hangs then says where
     unittest.TestLoader().loadTestsFromNames(tests).run(reporter)

@@ -42,7 +42,7 @@ def arguments() -> argparse.Namespace:
                         "files (with DHETCD_RESUME=any: with any), and run the failed and missing ones")
     parser.add_argument("--results", type=pathlib.Path, metavar="FOLDER",
                         help="for results.jsonl, logs/ and failed/ (build-tests/lab, or build-tests/lab-ETCD)")
-    parser.add_argument("names", nargs="*", metavar="NAME", help="run this module, class or test")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="run this directory, module, class or test")
     args = parser.parse_args()
     if args.jobs < 1:
         parser.error("--jobs must be 1 or more")

@@ -11,11 +11,9 @@ import threading
 import time
 import unittest
 
+from dhlab import Lab, crashes, fingerprint, layout, run
+
 LAB = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(LAB))
-
-from dhlab import Lab, LabError, crashes, fingerprint, layout, run  # noqa: E402  pylint: disable=wrong-import-position
-
 CONF = "/etc/dhetcd/dhetcd.conf.d/50-test.conf"
 FAILPOINTS = "/var/lib/dhetcd/failpoints"
 EVENTS = LAB.parents[1] / "src" / "basic" / "event.h"
