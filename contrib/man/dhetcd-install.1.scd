@@ -134,12 +134,13 @@ A new node is _ready_ if it has the members' Deephaven version, etcd and the etc
 
 One run
 	If all new nodes are ready and _DH_VERSION_ is the installed version, the installer runs only after they
-	have joined. If the job was canceled or the window has closed by then, the run is skipped, the job fails,
-	and the nodes remain members.
+	have joined. If the window has closed by then, the run is skipped, the job fails, and the nodes remain members.
 
 Two runs
 	Otherwise the installer also runs before the addition. Once the nodes have joined, the last run starts
-	even if the window has closed or the job was canceled once, because Deephaven may be waiting for it.
+	even if the window has closed, because Deephaven may be waiting for it.
+
+For the effect of *systemctl stop* and *dhetcd cancel* on these runs, see STOPPING in *dhetcd-add@.service*(8).
 
 If a job is rolled back before _master_install.sh_ has started, it also reverts its edit of _cluster.cnf_, except
 after a crash or if someone else has changed the file.
@@ -164,8 +165,8 @@ that are down. After 15 minutes without output, it sends one with the installer'
 
 The job terminates an installer that has been silent for that long if the window has closed or a node of
 _cluster.cnf_ has not answered for 60 s, but only if it may then start the services. That rules out *install*, an
-upgrade, and an etcd without quorum. With *--no-ssh-check*, only the window counts. Otherwise the installer is
-terminated by *dhetcd cancel*, or after *TimeoutSec=*.
+upgrade, and an etcd without quorum. With *--no-ssh-check*, only the window counts. Otherwise the installer runs
+until you cancel the job, or *TimeoutSec=* expires.
 
 After a failed or terminated run, the installation is _unfinished_. The summary and the doctor offer commands
 that finish it, and others that drop the new nodes. Both run the installer, and so complete any upgrade.

@@ -129,8 +129,7 @@ name or ID of a member. A _JOB_ is an ID of eight hexadecimal digits, or a uniqu
 
 *cancel* _JOB_
 	Remove a queued job, or roll back a running one. A job past its point of no return is completed.
-	*A running installer is terminated, so Deephaven may stay down.* See STOPPING in
-	*dhetcd-add@.service*(8).
+	*If the job runs the installer, first read STOPPING in dhetcd-add@.service(8), because Deephaven may stay down.*
 
 *rollback* _JOB_
 	Undo a completed addition: remove its nodes, move their data aside, and restore the etcd configuration of
@@ -369,7 +368,7 @@ the summary mentions the hosts and processes that dhetcd could not check.
 
 # SIGNALS
 
-SIGTERM or SIGINT cancels the job that the command has started, but never terminates the installer; see STOPPING in
+SIGTERM or SIGINT acts like *systemctl stop* on the job that the command has started; see STOPPING in
 *dhetcd-add@.service*(8). If the job continues, only the command ends. On a terminal, the first Ctrl-C prints a hint,
 the second cancels the job, and the third exits. With *watch*, *rollback* and *recover*, and during a shutdown, a
 signal ends only the command.
