@@ -2,12 +2,13 @@
 
 #include "watch.h"
 
+#include "basic/config-values.h"
 #include "inspect/installation.h"
 #include "site/effects.h"
 #include "site/state.h"
 #include "systemd/host-state.h"
 
-#define SECOND_LOOK (20 * USEC_PER_SEC)
+#define SECOND_LOOK_SECONDS 20
 
 static void load_handled(ServiceWatch *s) {
         const InstallNotes notes = NOTES(s->work, install_notes);
@@ -198,12 +199,22 @@ int service_watch_await(ServiceWatch *s, ProcessRank up_to) {
         }
 }
 
+/* Returns the pause before the second query. The integration tests shorten it with $DHETCD_SECOND_LOOK_SEC. */
+static uint64_t second_look_usec(void) {
+        const char *text = getenv("DHETCD_SECOND_LOOK_SEC");
+        uint64_t seconds;
+
+        if (!text || seconds_from_string(text, 1, SECOND_LOOK_SECONDS, &seconds) < 0)
+                return SECOND_LOOK_SECONDS * USEC_PER_SEC;
+        return seconds * USEC_PER_SEC;
+}
+
 int service_watch_look_again(ServiceWatch *s) {
         DeephavenFacts *first = pool_calloc(&s->hosts.pool, s->hosts.n, sizeof(DeephavenFacts));
         int r;
 
         work_progress(s->work, "checking that Deephaven's processes keep running");
-        r = service_watch_pause(s, SECOND_LOOK);
+        r = service_watch_pause(s, second_look_usec());
         if (r <= 0)
                 return r;
 

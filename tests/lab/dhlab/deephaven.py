@@ -25,6 +25,9 @@ INSTALLER_POINTS = ("master_install.first.begun", "master_install.first.stopped"
                     "master_install.last.started")
 RECORD = "/var/log/dh-standin.log"
 CYCLE_SECONDS = 2
+# A process counts as up if it keeps its pid for this long. Thrifty labs use the brief time, in dhetcd's own check too.
+STEADY_SECONDS, BRIEF_STEADY_SECONDS = 10, CYCLE_SECONDS + 1
+SECOND_LOOK_VARIABLE = "DHETCD_SECOND_LOOK_SEC"
 TIMEOUT_SECONDS, SITE_TIMEOUT_SECONDS = 8, 12  # monit waits so long for a process to start or to stop.
 
 

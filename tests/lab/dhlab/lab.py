@@ -38,6 +38,7 @@ class Lab:
         self.etcd_version = etcd_version  # None: what the suite's own package has
         self.etcd_dir = etcd_dir
         self.thrifty = thrifty
+        self.steady_seconds = deephaven.BRIEF_STEADY_SECONDS if thrifty else deephaven.STEADY_SECONDS
         self.dir = paths.lab_dir(name)
         self.members_at_start, self.keys = members, keys
         self.site, self.installation_host = site, installation_host
@@ -362,6 +363,11 @@ class Lab:
             deephaven.write_control(self, host, cycle, timeout)
             self.dh_monit(host.name, "reload")
             wait_until("monit has reloaded", lambda: reloads(host.name) > before, 60, host=host.name, every=0.3)
+
+    def expect_crashes(self) -> None:
+        """Makes dhetcd and the lab watch the processes for the full time, so that they notice one that keeps crashing."""
+        self.steady_seconds = deephaven.STEADY_SECONDS
+        self.all(lambda host: host.exec(["systemctl", "set-environment", f"{deephaven.SECOND_LOOK_VARIABLE}="]))
 
     def dh_monit(self, host, *args: str, check: bool = True):
         return self.exec(host, [deephaven.DH_MONIT, *args], check=check, timeout=90)

@@ -16,7 +16,6 @@ if typing.TYPE_CHECKING:
 
 FIRST_LINES = 14  # of an account or a mail: what a reader sees without scrolling
 START_SECONDS = 45  # monit may need several cycles, and waits 8 s for each start that fails
-STEADY_SECONDS = 10  # A daemon is up if it keeps its pid for so long.
 MAIL_SECONDS = 90
 CAUSE_LINES, MAIL_LINES = 10, 40
 LABELS = re.compile(r"^ *(Not running|May be down|Failing|Still starting): (?!etcd on )", re.MULTILINE)
@@ -59,7 +58,7 @@ def not_up(lab: "Lab", wanted: set[Process], patience: float) -> set[Process]:
     before = lab.processes()
     while True:
         is_last = time.monotonic() >= deadline
-        time.sleep(STEADY_SECONDS)
+        time.sleep(lab.steady_seconds)
         now = lab.processes()
         down = {one for one in wanted
                 if one.name not in now[one.host] or now[one.host][one.name] != before[one.host].get(one.name)}

@@ -50,7 +50,8 @@ def common(lab):
     paths.write(top / "etc/dh-standin.conf", standin_conf(lab))
     paths.write(top / "opt/deephaven/installer/cluster.cnf", cluster_cnf(lab.hosts, version=brought))
     if lab.thrifty:
-        paths.write(top / "etc/systemd/system.conf.d/10-lab.conf", "[Manager]\nDefaultEnvironment=GOMAXPROCS=1 GOGC=400\n")
+        paths.write(top / "etc/systemd/system.conf.d/10-lab.conf", "[Manager]\nDefaultEnvironment=GOMAXPROCS=1 GOGC=400 "
+                    f"{deephaven.SECOND_LOOK_VARIABLE}={deephaven.BRIEF_STEADY_SECONDS}\n")
 
 
 def standin_conf(lab) -> str:

@@ -128,6 +128,7 @@ class ReadyNodes(SiteCase):
             self.lab.dh_monit(host.name, "down", "--block")
         self.lab.break_script("dh2", "db_query_server", "slow-25")
         self.lab.break_script("dh4", "db_merge_server", "crash-8")
+        self.lab.expect_crashes()
         job = self.grow()
         verdict = self.judge(job)
         self.assertEqual(verdict.down, {Process("dh4", "db_merge_server")})

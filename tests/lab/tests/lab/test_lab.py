@@ -551,6 +551,7 @@ class VendorSite(unittest.TestCase):
         lab = self.up("site-crash")
         crashing = night.Process("dh3", "db_tdcp")
         lab.break_script(*crashing, "crash-4")
+        lab.expect_crashes()
         lab.dh_monit("dh3", "restart", "db_tdcp")
         pids = set()
         wait_until("it has come up twice more",
