@@ -112,7 +112,7 @@ class SetupPackages(SetupCase):
     Of the libraries it requires only inih."""
 
     seconds = 150
-    packages = ("present", "2.0.0")
+    packages = ("present", "2.1.0")
     lab_options = {"hosts": 4, "members": 1, "keys": 100, "dhetcd": False}
 
     def build_rpm(self, deb, folder):
@@ -127,7 +127,7 @@ class SetupPackages(SetupCase):
         return next(folder.glob("RPMS/*/dhetcd-*.rpm"))
 
     def upgrade_a_release(self):
-        releases.install(self.lab.host("dh4"), releases.package("2.0.0"))
+        releases.install(self.lab.host("dh4"), releases.package("2.1.0"))
         self.assertIn("its dhetcd is older", self.dhetcd("setup", "--yes", "dh4").stderr)
         self.assertIn("it needs a .deb package", self.dhetcd("setup", "--package=/root/x.rpm", "dh4").stderr)
         self.sh("dh1", "head -c 200000 /root/dhetcd.deb >/root/half.deb")
