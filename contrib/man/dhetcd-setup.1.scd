@@ -79,7 +79,8 @@ and doctor timers if this host has them.
 
 Setup exits with 0 if it is complete, even if the new nodes still lack Deephaven or etcd. It exits with 1 if a
 running member or a _NODE_ was not set up, or if the addition would be refused for another reason. It does not check the
-addition while a new node lacks Deephaven.
+addition while a new node lacks Deephaven. If only the addition would be refused, the changes that setup has made remain
+in place. Fix the cause and run setup again.
 
 # FILES
 

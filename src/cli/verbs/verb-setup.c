@@ -420,8 +420,7 @@ static int examine_hosts(Site *site) {
 }
 
 /* Names only the hosts whose logins were tested. */
-static void report_complete(Site *site, bool changes) {
-        const char *result = changes ? "Setup is complete" : "The hosts are already set up";
+static void report_logins(Site *site) {
         _cleanup_strv_ char **tested = NULL;
         _cleanup_free_ char *hosts = NULL;
 
@@ -431,12 +430,10 @@ static void report_complete(Site *site, bool changes) {
 
         hosts = strv_join_and(tested);
 
-        if (strv_length(tested) > 1 && script_owner_find_untrusted(site))
+        if (strv_length(tested) > 1)
                 fprintf(stderr, "%s can log in to each other.\n", hosts);
-        else if (strv_length(tested) > 1)
-                fprintf(stderr, "%s. %s can log in to each other.\n", result, hosts);
         else
-                fprintf(stderr, "%s. No login was tested, because no other host took part.\n", result);
+                fputs("No login was tested, because no other host took part.\n", stderr);
 }
 
 static int set_up(Site *site) {
@@ -462,10 +459,16 @@ static int set_up(Site *site) {
                 return k;
 
         if (!args.quiet)
-                report_complete(site, changes);
+                report_logins(site);
 
-        terminal_on_interrupt(INTERRUPTED "The setup is complete.\n");
-        return verdict_print(site);
+        terminal_on_interrupt(INTERRUPTED "The hosts are set up, but the new nodes were not checked.\n");
+        k = verdict_print(site);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (!args.quiet && args.json == JSON_OFF && !script_owner_find_untrusted(site))
+                fputs(changes ? "Setup is complete.\n" : "The hosts are already set up.\n", stderr);
+        return EXIT_DONE;
 }
 
 /* With nothing but --installer-dir=, no other host is asked, and this host keeps its login. */

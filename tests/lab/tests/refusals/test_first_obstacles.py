@@ -42,6 +42,12 @@ class ScriptOwner(SetupCase):
         self.assertNotIn("Trust the owner", self.type("dhetcd setup dh2 dh3"))
         self.assertEqual(self.files(), before)
 
+        # Setup does not report success if the addition would be refused for another reason either.
+        self.sh("dh2", "systemctl unmask etcd; systemctl enable etcd")
+        said = self.type("dhetcd setup dh2 dh3", REFUSED)
+        self.assertRegex(said, "(?s)can log in to each other.*The addition would be refused")
+        self.assertNotRegex(said, "Setup is complete|already set up")
+
 
 class ScriptOwnerAsAdvised(SetupCase):
     seconds = 60
