@@ -8,14 +8,14 @@
 
 #define READ_ONLY "cp: cannot create regular file '/var/opt/x': Read-only file system\n"
 
-static bool is_conclusive(const char *output) {
+static bool judge(bool (*decide)(char *const *lines), const char *output) {
         _cleanup_free_ char *copy = xstrdup(output);
         _cleanup_strv_ char **lines = NULL;
         char *saved = NULL;
 
         for (char *line = strtok_r(copy, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
                 strv_append(&lines, line);
-        return script_output_is_conclusive(lines);
+        return decide(lines);
 }
 
 static void test_last_error_is_caused_by_the_sandbox(void **state) {
@@ -37,7 +37,7 @@ static void test_last_error_is_caused_by_the_sandbox(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(outputs); i++)
-                if (!is_conclusive(outputs[i]))
+                if (!judge(script_output_is_conclusive, outputs[i]))
                         fail_msg("not conclusive: %s", outputs[i]);
 }
 
@@ -56,14 +56,35 @@ static void test_isolation_may_be_the_cause(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(outputs); i++)
-                if (is_conclusive(outputs[i]))
+                if (judge(script_output_is_conclusive, outputs[i]))
                         fail_msg("conclusive: %s", outputs[i]);
+}
+
+static void test_hidden_write(void **state) {
+        static const struct {
+                const char *output;
+                bool possible;
+        } rows[] = {
+                { "", true },
+                { "Unpacking the clients", true },
+                { "ERROR: config_packager.sh failed at line 31", true },
+                { "ERROR: /var/opt/site is not writable", true },
+                { "ERROR: no old package, ignored\nUnpacking the clients\nAborted.", true },
+                { "ERROR: enable_dh_etcd_systemd.sh: enable_dh_etcd_systemd is broken for a test", false },
+                { "Writing the unit\nERROR: cannot reach 10.0.0.1\nAborted.", false },
+                { "config_packager.sh: line 9: /dev/tcp/10.0.0.1/2379: Connection refused", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                if (judge(script_may_hide_failed_write, rows[i].output) != rows[i].possible)
+                        fail_msg("misjudged: %s", rows[i].output);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_last_error_is_caused_by_the_sandbox),
                 cmocka_unit_test(test_isolation_may_be_the_cause),
+                cmocka_unit_test(test_hidden_write),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -82,3 +82,25 @@ bool script_output_is_conclusive(char *const *lines) {
         }
         return false;
 }
+
+static bool contains_any(const char *line, char *const *words) {
+        STRV_FOREACH (word, words)
+                if (strcasestr(line, *word))
+                        return true;
+        return false;
+}
+
+bool script_may_hide_failed_write(char *const *lines) {
+        char *const errors[] = { "error", "fatal", "fail", "cannot", "could not", "unable", "refused", NULL };
+        char *const writes[] = { "write", "writing", "writable", "create", "save", "permission denied", NULL };
+
+        for (size_t i = strv_length(lines); i > 0; i--) {
+                const char *line = lines[i - 1];
+
+                if (contains_any(line, writes))
+                        return true;
+                if (!states_no_cause(line))
+                        return !contains_any(line, errors);
+        }
+        return true;
+}

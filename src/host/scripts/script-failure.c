@@ -193,7 +193,7 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
         return fail(reterr, -EREMOTEIO, "the script %s failed (%s, status %d)%s%s", script, killed ?: result, status,
                     advice && advice->n_reasons > 0 ? ". " : "", advice,
                     advise("To read the script's output, run", "journalctl DHETCD_JOB=%s", c->job),
-                    advice || killed ? NULL : advise_text(HINT_SANDBOX));
+                    advice || killed || !script_may_hide_failed_write(lines) ? NULL : advise_text(HINT_SANDBOX));
 }
 
 Error script_failure_without_guess(const Error *failure) {

@@ -16,8 +16,8 @@
 int script_explain_failure(const Call *c, const Config *config, const char *script, char *const *lines,
                            const char *result, int status, Error **reterr);
 
-/* A failure with an unknown cause has a hint about the sandbox. This returns a shallow copy without that hint, for a
- * caller that has found the cause elsewhere. */
+/* A failure with an unknown cause may have a hint about the sandbox. This returns a shallow copy without that hint, for
+ * a caller that has found the cause elsewhere. */
 Error script_failure_without_guess(const Error *failure);
 
 /* Returns the last lines of the file that dialog_keep_tail() has kept, or NULL. Caller frees. */
