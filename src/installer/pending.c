@@ -7,10 +7,6 @@
 #include "site/folder.h"
 #include "site/state.h"
 
-static bool is_edit_of_job(const Work *w, const CnfChange *change) {
-        return w->request->kind->adds && cnf_change_is_routine(change, w->request->options.all_roles);
-}
-
 static void log_change(Work *w, const CnfChange *change) {
         _cleanup_free_ char *text = cnf_change_describe(change);
 
@@ -86,7 +82,8 @@ int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) {
                 _cleanup_free_ char *name = cnf_change_name(change);
 
                 log_change(w, change);
-                if (!is_edit_of_job(w, change) && !strv_contains(NOTES(w, job_notes).cnf_deleted, name))
+                if (!cnf_change_is_routine(change, w->request->options.all_roles) &&
+                    !strv_contains(NOTES(w, job_notes).cnf_deleted, name))
                         strv_append_once(&names, name);
         }
 

@@ -7,8 +7,8 @@
 #include "deephaven/cnf/cnf-changes.h"
 #include "engine/work.h"
 
-/* Keeps the pending changes for the plan. A job also logs them, and notes for its summary those that are not its own
- * edit. `cnf` is the file as the installer will get it. */
+/* Keeps the pending changes for the plan. A job also logs them, and notes for its summary those that are not about
+ * the etcd nodes. `cnf` is the file as the installer will get it. */
 int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) _must_check_;
 
 /* The job's edit replaces the generated part, with any settings that a person has appended to it. The first function

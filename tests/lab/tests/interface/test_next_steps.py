@@ -34,6 +34,7 @@ class FailedAddition(StepsCase):
         job = self.fail_in("dh3", "enable_dh_etcd_systemd")
         self.assertEqual(self.ids(job, "give_up_steps"), ["unschedule", "cnf-remove", "installer"])
         self.give_up(job)
+        self.assertNotIn("ROLE_ETCD", str(self.shown().get("cnf_changes")))
         self.assertNotIn(NEW[0], self.said("schedule"))
 
         # The first run has left etcd on the nodes, so the next job fails before any run of the installer.
