@@ -3,6 +3,9 @@
 /* Undo: reverts all that this job has changed here since its first snapshot. Changes made by others meanwhile are kept
  * and logged, and so are the files that it displaces where a script has written in place. */
 
+#include <limits.h>
+#include <unistd.h>
+
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -226,8 +229,17 @@ static int undo_since(const Call *c, const char *first, char ***kept, Error **re
         return changed > 0 || swapped > 0;
 }
 
+/* Returns whether the path is the dh-etcd unit, or a link to it, such as "systemctl enable" creates for Alias=. */
+static bool is_etcd_unit(const char *path) {
+        char target[PATH_MAX] = "";
+
+        if (streq(basename(path), DH_ETCD_UNIT))
+                return true;
+        return readlink(path, target, sizeof(target) - 1) > 0 && streq(basename(target), DH_ETCD_UNIT);
+}
+
 /* The folder is the record, so a repeated call also names the files of one that was interrupted. Every rollback of a
- * new node removes the vendor's unit and its link, which is no reason for a warning. */
+ * new node removes the vendor's unit and its links, which is no reason for a warning. */
 static int name_displaced(const Call *c, char ***displaced, Error **reterr) {
         _cleanup_free_ char *dir = format(DISPLACED_DIR "/%s", c->job);
         _cleanup_strv_ char **copies = NULL;
@@ -239,7 +251,7 @@ static int name_displaced(const Call *c, char ***displaced, Error **reterr) {
 
         STRV_FOREACH (copy, copies) {
                 const char *path = displaced_origin(*copy);
-                bool is_unit = streq(strrchr(*copy, '/') + 1, DH_ETCD_UNIT);
+                bool is_unit = is_etcd_unit(*copy);
 
                 if (!path)
                         continue;

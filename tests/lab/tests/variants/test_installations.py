@@ -34,6 +34,11 @@ class Scripts(InstallationCase):
     def test_unit_in_usr_lib(self):
         self.works(sites.UNIT_IN_USR_LIB, rehearse=True)
 
+    def test_unit_with_an_alias(self):
+        self.works("before $ENABLE '^WantedBy=' Alias=deephaven-etcd.service",
+                   added=lambda: self.sh("dh2", "test -L /etc/systemd/system/deephaven-etcd.service"))
+        self.assertEqual(self.displaced(self.newest_job()["job"]), {})
+
     def test_unit_linked_from_the_tree(self):
         self.works(sites.UNIT_LINKED_FROM_THE_TREE)
 
