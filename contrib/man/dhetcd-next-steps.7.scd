@@ -63,6 +63,9 @@ In JSON, each step has one of these IDs:
 	Another host lacks the new CA. The first step copies the configuration package there, and the second unpacks it.
 	The second fails if the host still has its old package.
 
+	The package contains the private keys of all members and the passwords of all clients, including root. For a
+	host that must not have them, see "Renewing certificates" in _maintenance.md_.
+
 *check-clients*, *client-incomplete*, *client-unreachable*
 	The final check of the clients failed, or a server does not list or cannot reach every member.
 

@@ -296,7 +296,8 @@ static char *describe_report(const View *v, bool changed_members) {
 
 #define UPDATE(files)                                                                                                  \
         "copy-package: On " OUTSIDE ", " files                                                                         \
-        " lack the new CA. Copy the configuration package there, with this command or "                                \
+        " lack the new CA. The configuration package contains the members' private keys and the root client's "        \
+        "password. If that host is allowed to hold them, copy it there with this command or "                          \
         "in any other way [scp -p " DH_PACKAGE " root@" OUTSIDE ":" DH_PACKAGE "]\n"                                   \
         "clients: Unpack the new client files on " OUTSIDE " [cd " DH_SYSCONFIG_DIR " && echo 'SHA256 "                \
         "dh_etcd_config.tgz' | sha256sum --check && " DH_CONFIG_PACKAGER " etcd unpackage-client]"
