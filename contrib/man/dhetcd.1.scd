@@ -59,7 +59,8 @@ name or ID of a member. A _JOB_ is an ID of eight hexadecimal digits, or a uniqu
 
 *schedule* [_NODE_... *--on=*_DATE_]
 	Check and schedule *add*, or *grow* if *--installer-dir=* is given. Without arguments, list the
-	schedules. See SCHEDULES in *dhetcd-add@.service*(8).
+	schedules. See SCHEDULES in *dhetcd-add@.service*(8). Run *plan* first, which also explains the general risks and
+	any optional preparation.
 
 *schedule replace* _OLD_ _NEW_ *--on=*_DATE_
 	Check, confirm and schedule *replace*, under the timer of _NEW_. Creating or removing this schedule, or starting it

@@ -24,7 +24,7 @@ No method waits for a job.
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
 	Returns what *StartJob* would do. With the flag 1, it also tries the Deephaven scripts as *dhetcd schedule* does, which
-	needs the polkit action of that job.
+	needs the polkit action of that job. With the flag 2, general risks and optional preparation count as *remarks*.
 
 *CancelJob*(_s_ job)
 	Like *dhetcd cancel*, which terminates a running installer.

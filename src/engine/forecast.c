@@ -165,21 +165,19 @@ static void describe_step(Work *w, const Step *s, const StepForecast *f, Pool **
 
 void forecast_warn_of_removal(Work *w) {
         if (w->renews_without_token) {
-                work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
-                           "The clients of a removed member have to reconnect. " LOST_WATCH);
+                work_explain(w, "The clients of a removed member have to reconnect. " LOST_WATCH);
                 return;
         }
 
-        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
-                   "The removal of a member can cost a running client its lease if the client only renews it, because "
+        work_explain(
+                w, "The removal of a member can cost a running client its lease if the client only renews it, because "
                    "its login has expired on the other members. " LOST_LEASE ". " LOST_WATCH);
 }
 
 static void forecast_warn_of_leases(Work *w, bool pause) {
-        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
-                   "When etcd restarts, a running client can lose its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
-                   pause ? "the lease expires before the client reconnects" : "the client knows no other member",
-                   w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
+        work_explain(w, "When etcd restarts, a running client can lose its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
+                     pause ? "the lease expires before the client reconnects" : "the client knows no other member",
+                     w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
 }
 
 static void announce_restarts(Work *w, const Forecast *forecast) {
@@ -190,9 +188,9 @@ static void announce_restarts(Work *w, const Forecast *forecast) {
                 pause = pause || step->outage_seconds > 0;
         }
         if (restarts && w->config->early_election && work_members(w) == 1)
-                work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
-                           "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
-                           "restarted. That uses etcd's protocol between members, not its public API");
+                work_explain(w,
+                             "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
+                             "restarted. That uses etcd's protocol between members, not its public API");
         if (restarts || pause)
                 forecast_warn_of_leases(w, pause);
         if (!w->needless && work_old_member(w) && host_is_member(work_old_member(w)))
@@ -210,10 +208,11 @@ static void announce_hash(Work *w) {
         if (hash_seconds(w, HASH_SLOW_BYTES_PER_SEC) <= 1)
                 return;
 
-        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
-                   "The job and the doctor compare the data of the members. Each member in turn may pause its clients' "
-                   "writes for roughly %u to %u s, depending on the number of keys and on the load of its host",
-                   hash_seconds(w, HASH_FAST_BYTES_PER_SEC), hash_seconds(w, HASH_SLOW_BYTES_PER_SEC));
+        work_explain(
+                w,
+                "The job and the doctor compare the data of the members. Each member in turn may pause its clients' "
+                "writes for roughly %u to %u s, depending on the number of keys and on the load of its host",
+                hash_seconds(w, HASH_FAST_BYTES_PER_SEC), hash_seconds(w, HASH_SLOW_BYTES_PER_SEC));
 }
 
 void forecast_job(Work *w, const StepList *steps, Forecast *ret) {

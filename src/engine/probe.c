@@ -38,8 +38,8 @@ static void warn_of_locks(Work *w) {
 static void warn_of_version(Work *w, const char *version) {
         version_hazards(version, w->reporter.warnings, w->reporter.remarks);
         if (version_first_consistent(version) && !version_unfit_for_production(version)) /* A check warns of those. */
-                warn(w, "etcd %s " RARELY_INCONSISTENT "; %s has the fixes", version,
-                     version_first_consistent(version));
+                work_explain(w, "etcd %s " RARELY_INCONSISTENT "; %s has the fixes", version,
+                             version_first_consistent(version));
 }
 
 /* The members have one minor version, but may differ in the patch release. */
@@ -158,6 +158,7 @@ static json_t *answer_plan(Work *w, const ProbeRequest *request) {
 
         w->shows_plan = true;
         w->tries_scripts = request->try_scripts;
+        w->reporter.explains_risks = !request->brief;
         r = forecast_or_refuse(w, &cluster, &forecast, &why);
 
         for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)

@@ -108,8 +108,13 @@ void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error
         log_event(kind, priority, &context, "%s", message->text);
 }
 
-int work_risk_priority(const Work *w) {
-        return w->reporter.warnings ? LOG_NOTICE : LOG_INFO;
+void work_take_explanation(Work *w, Error *message) {
+        if (w->transaction && w->request->kind->rehearses) {
+                free(message);
+                return;
+        }
+
+        work_take_event(w, EVENT_JOB_NOTE, w->reporter.explains_risks ? LOG_NOTICE : LOG_INFO, /* h= */ NULL, message);
 }
 
 void work_status(const Work *w, const char *text) {

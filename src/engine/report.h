@@ -18,6 +18,7 @@ typedef struct Reporter {
         json_t *warnings;     /* of a probe, which writes nothing to the journal; else NULL; owned */
         json_t *remarks;      /* those of the warnings that ask nothing of the reader; owned */
         char **commands;      /* the commands that the warnings advise; owned */
+        bool explains_risks;  /* the probe answers a request for a full plan */
         bool needless_logged; /* a skipped step has shown Work.needless */
 } Reporter;
 
@@ -27,8 +28,10 @@ EventContext work_context(const Work *w, const Host *h); /* of the present step;
 /* Logs an event of the job. The format and its arguments are those of error_new(), so they may include advice. */
 #define work_event(w, kind, priority, h, ...) work_take_event(w, kind, priority, h, error_new(__VA_ARGS__))
 void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error *message);
-/* Returns the priority for a general risk. A plan shows such a note; the journal of a job has it only as a detail. */
-int work_risk_priority(const Work *w);
+/* Explains a general risk or optional preparation. A plan shows such a note, whereas a rehearsal and a schedule do not.
+ * The journal of a real job has it as a detail. */
+#define work_explain(w, ...) work_take_explanation(w, error_new(__VA_ARGS__))
+void work_take_explanation(Work *w, Error *message);
 /* Logs a line for the current step. With `repeats`, the same text is logged at most once a minute. */
 void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
 /* Logs progress of the present step, once a minute where the text is the same. */

@@ -31,16 +31,19 @@ static bool keeps_version(const Installer *i, char **ret_text) {
                             *upgrade = installer_upgrade(i);
 
         if (!wanted)
-                *ret_text = xstrdup("It is unknown whether it changes the Deephaven version, because " CNF_FILE
-                                    " has no literal DH_VERSION");
+                *ret_text =
+                        xstrdup("It is unknown whether the installer changes the Deephaven version, because " CNF_FILE
+                                " has no literal DH_VERSION");
         else if (!installed)
-                *ret_text = format("It installs version %s; the currently installed version is unknown", wanted);
+                *ret_text =
+                        format("The installer installs version %s; the currently installed version is unknown", wanted);
         else if (!streq(wanted, installed))
-                *ret_text = format("It installs version %s in place of %s, so Deephaven is not started automatically "
-                                   "after a rollback",
+                *ret_text = format("The installer installs version %s in place of %s, so Deephaven is not started "
+                                   "automatically after a rollback",
                                    wanted, installed);
         else
-                *ret_text = format(upgrade ? "It completes the upgrade to %s" : "It reinstalls the current version, %s",
+                *ret_text = format(upgrade ? "The installer completes the upgrade to %s"
+                                           : "The installer reinstalls the current version, %s",
                                    wanted);
         return installed && streq(wanted, installed) && !upgrade;
 }
@@ -126,12 +129,12 @@ static bool has_deephaven_of_members(const Work *w, const Host *node) {
         return true;
 }
 
-/* In a plan or a rehearsal, the operator still has time to save the first run if it would only provide etcd. */
+/* In a plan, the operator still has time to save the first run if it would only provide etcd. */
 static void suggest_installing_etcd(Work *w) {
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *list = NULL;
 
-        if (installer_state(w)->may_upgrade || (!w->shows_plan && !w->request->kind->rehearses))
+        if (installer_state(w)->may_upgrade || !w->shows_plan)
                 return;
 
         FOREACH_HOST (h, w, HOSTS_NEW) {
@@ -145,10 +148,10 @@ static void suggest_installing_etcd(Work *w) {
 
         list = strv_join_and(nodes);
 
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                   "To avoid the first installer run and shorten Deephaven's downtime, install etcd on %s beforehand",
-                   list, advise_text("Copy etcd, etcdctl and etcdutl from a member to the same paths"),
-                   advise("On each node that lacks the etcd user, run", "useradd --system --user-group etcd"));
+        work_explain(w,
+                     "To avoid the first installer run and shorten Deephaven's downtime, install etcd on %s beforehand",
+                     list, advise_text("Copy etcd, etcdctl and etcdutl from a member to the same paths"),
+                     advise("On each node that lacks the etcd user, run", "useradd --system --user-group etcd"));
 }
 
 /* cluster.cnf would already match the member list, so a first run would not end at the installer's check of etcd. */
@@ -156,6 +159,16 @@ static int refuse_first_run_in_place(const Work *w, const char *reason, Error **
         return fail(reterr, -EINVAL, "the installer would have to run while %s is still a member, because %s",
                     w->request->old, reason,
                     advise_removal_then_growth(w->request->old, &w->request->options, w->request->named));
+}
+
+/* A schedule approves the installer's version, so it shows the version even if that stays the same. */
+static void announce_version(Work *w, const char *text) {
+        if (installer_state(w)->may_upgrade)
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s", text);
+        else if (w->shows_plan)
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s", text);
+        else
+                work_explain(w, "%s", text);
 }
 
 int runs_decide(Work *w, const Installer *i, Error **reterr) {
@@ -180,10 +193,11 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         else
                 runs = xstrdup("The installer runs once, after the nodes have joined, because every new node is ready");
 
-        work_event(w, EVENT_JOB_NOTE, installer_state(w)->may_upgrade ? LOG_WARNING : work_risk_priority(w), NULL,
-                   "%s. Deephaven may be down on every node from the installer's first start until its last run has "
-                   "finished. %s",
-                   runs, version);
+        work_explain(w,
+                     "%s. Deephaven may be down on every node from the installer's first start until its last run has "
+                     "finished",
+                     runs);
+        announce_version(w, version);
         suggest_installing_etcd(w);
 
         r = NOTE(w, install_notes, installs, installer_version(i), reterr);

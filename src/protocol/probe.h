@@ -9,8 +9,9 @@
 #include "forecast.h"
 #include "job-options.h"
 
-/* The flag of the bus method Plan with which it also tries the Deephaven scripts. */
-#define PLAN_TRY_SCRIPTS UINT64_C(1)
+/* The flags of the bus method Plan. */
+#define PLAN_TRY_SCRIPTS UINT64_C(1) /* It also tries the Deephaven scripts. */
+#define PLAN_BRIEF UINT64_C(2)       /* General risks and optional preparation are remarks, which are not printed. */
 
 /* Each message about that trial starts with these words. */
 #define SCRIPT_TRIAL "The trial of the Deephaven scripts"
@@ -35,6 +36,7 @@ typedef struct ProbeRequest {
         char *const *nodes;
         JobOptions options;
         bool try_scripts;
+        bool brief; /* see PLAN_BRIEF */
 } ProbeRequest;
 DECLARE_RECORD(ProbeRequest, probe_request);
 

@@ -273,6 +273,14 @@ static char *describe_loss(const PlanAnswer *plan) {
         return format("The old host will be deleted from cluster.cnf, and the site loses its other roles (%s)", roles);
 }
 
+static uint64_t plan_flags(PlanUse use) {
+        if (use != PLAN_REFUSAL)
+                return 0;
+        if (args.rehearse) /* The rehearsal has just run the scripts. */
+                return PLAN_BRIEF;
+        return PLAN_BRIEF | PLAN_TRY_SCRIPTS;
+}
+
 /* If `ret_loss` is not NULL, it receives the result of describe_loss(). */
 static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse use, char **ret_loss) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -280,7 +288,6 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
         _cleanup_free_ char *running = NULL;
         _cleanup_(plan_answer_done) PlanAnswer plan = {};
         _cleanup_json_ json_t *json = NULL;
-        bool tries_scripts = use == PLAN_REFUSAL && !args.rehearse; /* A rehearsal has just run them. */
         int k, r;
 
         k = client_begin("Plan", &bus, &call);
@@ -288,7 +295,7 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
                 return k;
         r = sd_bus_message_append_basic(call, 's', kind);
         if (r >= 0)
-                r = client_append_flagged_request(call, nodes, window, tries_scripts ? PLAN_TRY_SCRIPTS : 0);
+                r = client_append_flagged_request(call, nodes, window, plan_flags(use));
         if (r < 0)
                 return client_fail(r);
         k = client_call_json(bus, call, &json);

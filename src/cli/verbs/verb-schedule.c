@@ -257,6 +257,12 @@ static void announce_version(void) {
                      "version.");
 }
 
+/* The summary of a rehearsal has its own line about the downtime. */
+static void announce_downtime(void) {
+        if (args.installer_dir && !args.rehearse && args.json == JSON_OFF && !args.quiet)
+                puts("Deephaven: may be down on every node during the job, which runs the installer");
+}
+
 /* A scheduled run refuses an older installer, unless it was already older when the operator scheduled it. */
 static void allow_known_downgrade(void) {
         _cleanup_free_ Error *why = NULL;
@@ -411,6 +417,7 @@ int verb_schedule(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
+        announce_downtime();
         warn_of_volatile_journal();
         note_open_jobs(nodes);
         warn_of_temporary_installer();

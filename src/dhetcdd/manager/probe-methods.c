@@ -47,7 +47,7 @@ int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error
 }
 
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_(job_request_done) JobRequest q = { .known_flags = PLAN_TRY_SCRIPTS };
+        _cleanup_(job_request_done) JobRequest q = { .known_flags = PLAN_TRY_SCRIPTS | PLAN_BRIEF };
         _cleanup_free_ Error *why = NULL;
         Manager *m = userdata;
         const char *dir;
@@ -98,6 +98,7 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                 .nodes = q.nodes,
                 .options = q.options,
                 .try_scripts = q.flags & PLAN_TRY_SCRIPTS,
+                .brief = q.flags & PLAN_BRIEF,
         };
         return probe_begin(&m->probes, message, &request, error);
 }

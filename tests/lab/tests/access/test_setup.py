@@ -87,7 +87,7 @@ class FiveCommands(SetupCase):
         self.assertIn(f"\n$ {start}\n", (paths.TREE / "README.md").read_text())
         self.assertIn("Afterwards: 3 voting members.", self.type(plan))
         self.assertIn("rehearsal passed", self.type(rehearse))
-        self.assertRegex(self.type(schedule), "(?s)It reinstalls the current version.*Next: Sat .* 02:00")
+        self.assertRegex(self.type(schedule), "(?s)The installer reinstalls the current version.*Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
         soon = schedule.replace("Sat 02:00'", "'\"$(date -d '+30 sec' '+%a %T')\"")
         self.type(soon.replace("05:00", "$(date -d '+3 hours' +%R)"))

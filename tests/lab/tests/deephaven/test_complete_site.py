@@ -22,8 +22,10 @@ class FailedNightOnSite(SiteCase):
         self.assertTrue(rehearsal["partial"])
         scheduled = self.said("schedule", "--on=2098-01-01", AT, *NEW)
         self.assertEqual(rehearsal["estimate"]["installer_runs"], 2)
-        for text in (self.said("plan", AT, *NEW), scheduled):
-            self.assertIn(f"runs twice, before and after the addition, because {NEW[0]} has no etcd yet", text)
+        self.assertIn(f"runs twice, before and after the addition, because {NEW[0]} has no etcd yet",
+                      self.said("plan", AT, *NEW))
+        self.assertIn("Deephaven: may be down", scheduled)
+        self.assertNotRegex(scheduled, "runs twice|useradd|its lease")
 
         self.lab.dh_monit("dh4", "stop", "db_tdcp", "--block")
         stopped = Process("dh4", "db_tdcp")

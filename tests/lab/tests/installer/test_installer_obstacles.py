@@ -80,7 +80,7 @@ class BeforeAnAddition(ObstacleCase):
     def test_advice_to_install_etcd(self):
         command = "useradd --system --user-group etcd"
         self.assertIn(command, self.plan()["hazard_commands"])
-        self.assertIn(command, self.said("rehearse", AT, *NEW))
+        self.assertNotRegex(self.said("rehearse", AT, *NEW), f"{command}|runs twice|its lease")
 
         self.typed(f"sed -i 's/^DH_VERSION=/#&/' {CNF}")  # A possible upgrade needs the first run anyway.
         self.assertNotIn(command, json.dumps(self.plan()))
