@@ -36,7 +36,7 @@ int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason 
 }
 
 bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) {
-        bool has_process = false;
+        bool has_process = false, all_pending = true;
 
         FOREACH_ITEM (process, node, processes) {
                 RestartNeed need = process_needs_restart(v, node, process);
@@ -49,9 +49,13 @@ bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, Res
                 if (process->other_type)
                         continue;
                 has_process = true;
+                all_pending = all_pending && process->starting && !process->unchecked;
                 ret->certain = ret->certain || (need.certain & RESTART_COMING_CA);
                 ret->doubtful = ret->doubtful || !(need.certain & RESTART_COMING_CA);
         }
+
+        /* A restart does not help while the client files lack the CA. */
+        ret->pending = has_process && all_pending && !node_missed_ca(v, node);
         return has_process && complete_group(ret, node);
 }
 

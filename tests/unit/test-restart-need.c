@@ -416,6 +416,25 @@ static void test_only_certainty_refuses_second_phase(void **state) {
         assert_false(second_phase_is_refused(&(Scenario){ { OLD_FIRST_PHASE }, B, 900, 1000 }));
 }
 
+static bool waiting_is_enough(const Scenario *s, bool starting) {
+        _cleanup_(restart_group_done) RestartGroup group = {};
+        _cleanup_(view_done) View v = {};
+        DeephavenFacts *node = make_view(s, &v);
+
+        node->processes->starting = starting;
+        assert_true(restart_group_before_renewal(&v, node, &group));
+        return group.pending;
+}
+
+static void test_pending_restart_needs_no_other(void **state) {
+        const Scenario updated = { { FIRST_PHASE }, B, 900, 1000 };
+        const Scenario without_ca = { { FIRST_PHASE }, OUTSIDE, 900, 1 };
+
+        assert_true(waiting_is_enough(&updated, /* starting= */ true));
+        assert_false(waiting_is_enough(&updated, /* starting= */ false));
+        assert_false(waiting_is_enough(&without_ca, /* starting= */ true));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_restore_and_rescue),
@@ -423,6 +442,7 @@ int main(void) {
                 cmocka_unit_test(test_renewal),
                 cmocka_unit_test(test_renewal_pauses_for_running_processes),
                 cmocka_unit_test(test_only_certainty_refuses_second_phase),
+                cmocka_unit_test(test_pending_restart_needs_no_other),
                 cmocka_unit_test(test_members),
                 cmocka_unit_test(test_summary),
                 cmocka_unit_test(test_unknowns_raise_no_alarm),

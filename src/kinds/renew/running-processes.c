@@ -63,6 +63,9 @@ static Error *explain_cut_off(const Work *w, const View *v, const DeephavenFacts
         }
         if (!needs_restart)
                 return NULL;
+        if (group.pending)
+                return error_new("monit has not finished restarting the processes on %s", node->host,
+                                 advise_text("Wait for monit on %s; no further restart is needed", node->host));
 
         return error_new("processes on %s do not have the new CA, and would be cut off from etcd", node->host,
                          advise_restart(v, node, &group));
@@ -105,7 +108,7 @@ static void list_node(Work *w, const View *v, const DeephavenFacts *node, char *
         if (!restart_group_before_renewal(v, node, &group))
                 return;
 
-        if (!v->job.generates_certificates)
+        if (!v->job.generates_certificates && !group.pending)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "Restart %s on %s before you continue", group.list,
                            node->host, advise_restart(v, node, &group));
         *all_certain = *all_certain && !group.doubtful;
