@@ -45,9 +45,6 @@ In JSON, each step has one of these IDs:
 	The new nodes and the members differ in settings of _config.yaml_, or in drop-ins of _dh-etcd.service_. Client
 	directories are not compared, because the installer decides which credentials a host gets.
 
-*root-client*
-	Only one member has the etcd root client. The commands give it to a second one, which is optional.
-
 *cnf-add*, *cnf-remove*, *cnf-check*, *former-member*
 	_cluster.cnf_ lacks a member, lists an etcd node that is none, could not be compared, or lists only former
 	members as new nodes.

@@ -161,6 +161,16 @@ static void add_pauses(JobView *view) {
                         add_pause(view, restart);
 }
 
+static void add_root_client(JobView *view) {
+        if (!view->notes.only_root_client || !has_state(view, JOB_SUCCEEDED))
+                return;
+
+        job_view_add_line(view, "Root client",
+                          "only %s has it, so no other member can run a job. If you want a second one, the doctor "
+                          "shows how under root-client-single",
+                          view->notes.only_root_client);
+}
+
 static void add_task(JobView *view, const char *label, const Hint *task) {
         if (task->command)
                 job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
@@ -223,6 +233,7 @@ void job_view_add_account(JobView *view, bool with_restricted) {
                 job_view_add_line(view, "Warning", "the worker %s, and another one completed the job",
                                   view->notes.crash);
         add_pauses(view);
+        add_root_client(view);
         account_add_tolerance(view);
         account_add_client_servers(view);
         if (view->notes.lost_roles)

@@ -70,13 +70,13 @@ static void former_timers_add_task(Work *w, Tasks *left) {
                      format("systemctl enable --now %s", timers));
 }
 
-/* The installer may withhold the root client from the members that are query nodes. */
-static void root_client_add_tasks(Work *w, Tasks *left) {
+/* The installer may withhold the root client from the members that are query nodes. Giving it to a second member is
+ * optional, so the summary only mentions that, and the doctor has the commands. */
+static int note_only_root_client(Work *w) {
         _cleanup_(root_client_census_done) RootClientCensus census = {};
-        const RootClientSteps *steps;
 
-        if (txn_is_back(w->transaction))
-                return;
+        if (!job_has_changed_members(w))
+                return 0;
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(host_facts_done) HostFacts facts = {};
@@ -84,22 +84,15 @@ static void root_client_add_tasks(Work *w, Tasks *left) {
                 if (host_leaves(h))
                         continue;
                 if (h->reach == REACH_SILENT || host_examine(h->client, CALL_TIMEOUT, &facts, NULL) < 0)
-                        return;
+                        return 0;
 
                 root_client_census_add(&census, h->address, &facts);
         }
 
-        steps = root_client_census_steps(&census);
-        if (!steps)
-                return;
+        if (!root_client_census_steps(&census))
+                return 0;
 
-        tasks_add_on(left, steps->first.host, "root-client",
-                     format("Optional: only %s has the etcd root client, so no other member can run a job. %s",
-                            census.holder, steps->first.text),
-                     xstrdup(steps->first.command));
-        if (steps->then.command)
-                tasks_add_on(left, steps->then.host, "root-client", xstrdup(steps->then.text),
-                             xstrdup(steps->then.command));
+        return NOTE(w, job_notes, only_root_client, census.holder, /* reterr= */ NULL);
 }
 
 /* This also revokes the ssh key of a member that the job has removed. */
@@ -117,7 +110,6 @@ static void list_further_tasks(Work *w, char *const *members, bool complete, Tas
 
         if (changed) {
                 former_timers_add_task(w, tasks);
-                root_client_add_tasks(w, tasks);
                 former_access_end(w, members, tasks);
         }
 
@@ -192,6 +184,12 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
         int r;
 
         job_site_gather(w, state, complete, &site);
+
+        if (complete && state == TXN_SUCCEEDED) {
+                r = note_only_root_client(w);
+                if (r < 0)
+                        return r;
+        }
 
         if (state != TXN_STUCK)
                 list_further_tasks(w, site.facts.members, complete, &tasks);

@@ -237,10 +237,11 @@ typedef struct JobNotes {
         const InstallerSilence *installer_silence;
         const InstallerOutage *installer_outages;
         size_t n_installer_outages;
-        const Hint *lost_roles; /* names the roles of a replaced host that cluster.cnf has lost */
-        char *const *members;   /* their addresses after the job */
-        const StepsNote *steps; /* never set up to release 1.7.0 */
-        const Hint *remains;    /* what stays behind on the hosts */
+        const Hint *lost_roles;       /* names the roles of a replaced host that cluster.cnf has lost */
+        const char *only_root_client; /* the member that alone has the etcd root client after the job */
+        char *const *members;         /* their addresses after the job */
+        const StepsNote *steps;       /* never set up to release 1.7.0 */
+        const Hint *remains;          /* what stays behind on the hosts */
         size_t n_remains;
         const RestartNote *restarts;
         size_t n_restarts;

@@ -22,9 +22,12 @@ class OneRootClient(SiteCase):
         return {f["id"]: f for f in self.findings(host)}
 
     def test_summary_doctor_and_timers(self):
-        steps = self.grow()["next_steps"]
+        job = self.grow()
         self.assertEqual(self.holders(), ["dh1"])
-        self.assertFalse({"nodes-lack", "members-lack"} & {step["id"] for step in steps})
+        self.assertFalse({"nodes-lack", "members-lack", "root-client"} & {step["id"] for step in job["next_steps"]})
+        line, = (line["text"] for line in job["account"] if line["label"] == "Root client")
+        self.assertIn(f"only {address(1)} has", line)
+        steps = self.found("dh1")["root-client-single"]["next"]
 
         for host in ("dh1", "dh2", "dh3"):
             self.assertIn(f"only {address(1)} has", self.found(host)["root-client-single"]["evidence"])
@@ -42,8 +45,7 @@ class OneRootClient(SiteCase):
         self.assertEqual(self.mailed("dh2").strip(), "")
 
         for step in steps:
-            if step["id"] == "root-client":
-                self.typed(step["command"], self.lab.host(step["host"] or "dh1").name)
+            self.typed(step["command"], self.lab.host(step["host"] or "dh1").name)
         self.assertEqual(self.holders(), ["dh1", "dh2"])
         self.assertFalse({"root-client-single", "root-client-missing"} & set(self.found("dh2")))
 
