@@ -10,8 +10,8 @@ dhetcd-doctor - find and fix problems in the etcd cluster
 
 # DESCRIPTION
 
-*dhetcd doctor* checks this host and all members, even while etcd is down. Each _finding_ has its evidence, the
-command that fixes it, and the host on which to run that. An _error_ means that something does not work. A _warning_
+*dhetcd doctor* checks this host and all members, even while etcd is down. Each _finding_ has its evidence and, if a
+command can fix it, that command and the host on which to run it. An _error_ means that something does not work. A _warning_
 means that something is likely to stop working, or could not be checked. A _note_ is for information.
 
 On a former member, the doctor does not check the cluster. It reports only a split, and what that host has left unfinished.

@@ -2084,6 +2084,14 @@ static void test_unknown_is_no_statement(void **state) {
         }
 }
 
+static void test_unchecked_processes_have_no_fix(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+
+        fixture_set(facts, "further_node", "{'host':'10.0.0.9','outside':true}");
+        findings = examine(facts);
+        assert_true(json_is_true(json_object_get(find(findings, "not-checked"), "only_checks")));
+}
+
 /* A login that has timed out before the job does not excuse one that is refused later. */
 static void test_unknown_login_excuses_nothing(void **state) {
         _cleanup_json_ json_t *facts = fixture_healthy(), *baseline = NULL;
@@ -2296,6 +2304,7 @@ int main(void) {
                 cmocka_unit_test(test_ended_job),
                 cmocka_unit_test(test_long_line),
                 cmocka_unit_test(test_unknown_is_no_statement),
+                cmocka_unit_test(test_unchecked_processes_have_no_fix),
                 cmocka_unit_test(test_unknown_login_excuses_nothing),
                 cmocka_unit_test(test_plain),
                 cmocka_unit_test(test_client_directory_is_quoted),

@@ -61,6 +61,7 @@ static void report_unknown(Examiner *e, const DeephavenFacts *node, bool usual) 
         f = finding_add(e, node->host, "Deephaven's processes", "Deephaven's processes could not be checked: %s",
                         node->error ?: "dhetcd is not set up on this node of cluster.cnf");
         finding_command(f, node->host, "%s", command);
+        f->only_checks = true; /* Listing the processes by hand does not let the doctor check them. */
 }
 
 /* Each of the two checks has a row for its warnings, and one for its notes. */
