@@ -182,12 +182,12 @@ ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
 }
 
 void client_update_add_tasks(const ClientUpdate *update, const char *host, const char *why, Tasks *tasks) {
-        tasks_add_on(tasks, update->source, "copy-package",
-                     format("%s. The configuration package contains the members' private keys and the root client's "
-                            "password. If that host is allowed to hold them, copy it there with this command or in "
-                            "any other way",
-                            why),
-                     xstrdup(update->copy));
+        tasks_add_on(
+                tasks, update->source, "copy-package",
+                format("%s. The configuration package contains " PACKAGE_SECRETS
+                       ". If that host is allowed to hold them, copy it there with this command or in any other way",
+                       why),
+                xstrdup(update->copy));
         tasks_add_on(tasks, host, "clients", format("Unpack the new client files on %s", host ?: "each of those hosts"),
                      xstrdup(update->unpack));
 }

@@ -7,6 +7,9 @@
 #include "guidance/tasks.h"
 #include "view.h"
 
+/* Every message that suggests copying the package names these. */
+#define PACKAGE_SECRETS "the members' private keys and the root client's password"
+
 /* Fills in the certificates that the clients have to trust: those that the members use, and those of a first phase.
  * The request stays empty unless View.changes has a renewal. Its members are allocated in the pool. */
 void client_ca_prepare_request(const View *v, Pool **pool, DescribeDeephavenRequest *ret);

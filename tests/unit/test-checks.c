@@ -2029,7 +2029,10 @@ static void test_missing_ca_has_both_commands(void **state) {
                 next = json_object_get(finding, "next");
 
                 assert_string_equal(json_get_string(finding, "severity"), rows[i].severity);
-                assert_string_equal(json_get_string(finding, "evidence"), "the client files of acl-ro lack the new CA");
+                assert_string_equal(
+                        json_get_string(finding, "evidence"),
+                        "the client files of acl-ro lack the new CA. The package with the new files contains "
+                        "the members' private keys and the root client's password");
                 assert_string_equal(json_get_string(json_array_get(next, 0), "command"),
                                     "scp -p " DH_PACKAGE " root@10.0.0.9:" DH_PACKAGE);
                 assert_string_equal(json_get_string(json_array_get(next, 1), "host"), "10.0.0.9");

@@ -36,7 +36,9 @@ static Advice *advise_update(const View *v, const DeephavenFacts *node) {
 
         update = client_update_find(v, node);
         return advice_join(
-                advise_on(update.source, PURPOSE("To copy the new package to %s, run", node->host), "%s", update.copy),
+                advise_on(update.source,
+                          PURPOSE("The new package contains " PACKAGE_SECRETS ". If %s may hold them, run", node->host),
+                          "%s", update.copy),
                 advise_on(node->host, "To unpack it, run", "%s", update.unpack));
 }
 
