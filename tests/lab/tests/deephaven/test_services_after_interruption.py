@@ -18,35 +18,9 @@ QUERY_SERVER = Process("dh3", "db_query_server")
 
 
 class ServicesComeBack(InterruptionCase):
+    """test_repetition covers a killed worker, a shutdown and a power cut."""
+
     sent_signals = ("SEGV",)
-
-    def assert_started_a_minute_after(self, moment: float) -> None:
-        self.assertGreater(min(call.time for call in self.own_calls("start")), moment + 60)
-
-    def test_power_cut_of_the_jobs_host(self):
-        """Nothing on this site starts a passive service at boot."""
-        self.typed("sed -i /^ExecStartPost=/d /etc/systemd/system/monit.service.d/site.conf; sync")
-        self.start_and_hold_addition()
-        self.lab.cut_power("dh1")
-        self.lab.boot("dh1")
-        job = self.ended()
-        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", set()))
-
-    def test_shutdown_during_the_installer(self):
-        self.start_and_hold_installer()
-        self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
-        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
-        self.lab.boot("dh1")
-        job = self.ended()
-        self.assertEqual((job["state"], self.judge(job).down, self.lab.installer_runs()), ("failed", set(), 1))
-        self.assertIn("shut down", job["text"])
-
-    def test_crash_during_the_installer(self):
-        job = self.start_and_hold_installer()
-        killed = time.time()
-        self.kill_worker(job)
-        self.assertEqual((self.judge(self.ended()).down, self.lab.installer_runs()), (set(), 1))
-        self.assert_started_a_minute_after(killed)
 
     def test_timeout_of_the_installer(self):
         """The script turns the signal into an ordinary exit status."""

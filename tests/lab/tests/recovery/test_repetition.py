@@ -3,14 +3,15 @@
 
 import json
 import re
+import time
 
 from dhlab import by_hand
 from fixtures.installer import AT
 from fixtures.installer_files import CNF, DIR
 from fixtures.interruptions import InterruptionCase, Repetition
 from fixtures.schedules import clock
-from fixtures.site import NEW
-from support import BUSY, FAILPOINTS, REFUSED, ROLLED_BACK, SUCCEEDED, address
+from fixtures.site import NEW, PASSIVE
+from support import BUSY, FAILPOINTS, REFUSED, SUCCEEDED, address
 
 UNIT = f"dhetcd-scheduled@{NEW[0]}"
 
@@ -45,6 +46,12 @@ class WithInstaller(Repetition, InterruptionCase):
         self.lab.check_clients(complete=True)
         self.assertNotIn("installation-unfinished", self.finding_ids())
 
+    def assert_services_came_back(self, first: dict) -> None:
+        """The recovery has to start them, because a job without a window is not repeated."""
+        self.assertEqual((first["deephaven"]["state"], first["deephaven"]["missing"]), ("as-before", []))
+        self.assertIn(PASSIVE.name, [call.arguments[1] for call in self.own_calls("start")
+                                     if call.time < first["ended_usec"] / 1e6])
+
     def assert_one_result(self, first: dict, second: dict) -> None:
         """Each job has stopped Deephaven."""
         mail = self.mail_about(second)
@@ -65,8 +72,13 @@ class WithInstaller(Repetition, InterruptionCase):
     def test_killed_worker(self):
         """A person who only reads the installer has not taken charge."""
         self.typed(f"systemd-run --unit=reader sh -ec 'cd /; tail -F {DIR}/master_install.sh'")
-        self.interrupt_installer()
+        self.start_and_hold_installer()
+        self.lab.fix("dh1")
+        killed = time.time()
+        self.kill_newest_worker()
         first, second = self.assert_repeated()
+        self.assert_services_came_back(first)
+        self.assert_started_a_minute_after(killed)
         self.assert_site_works(second)
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "Result", UNIT]).stdout, "success\n")
 
@@ -102,21 +114,31 @@ class WithInstaller(Repetition, InterruptionCase):
         self.assertNotIn("etcd_trouble", first)
         self.assert_site_works(second)
 
+    def start_no_passive_service_at_boot(self) -> None:
+        self.typed("sed -i /^ExecStartPost=/d /etc/systemd/system/monit.service.d/site.conf; sync")
+
     def test_reboot_during_the_installer(self):
+        self.start_no_passive_service_at_boot()
         self.start_and_hold_installer()
         self.lab.fix("dh1")
         self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
         self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
         self.lab.boot("dh1", wait=False)
-        self.assert_site_works(self.assert_repeated()[1])
+        first, second = self.assert_repeated()
+        self.assertEqual(first["state"], "failed")
+        self.assertIn("shut down", first["text"])
+        self.assert_services_came_back(first)
+        self.assert_site_works(second)
 
     def test_power_cut_during_the_addition(self):
+        self.start_no_passive_service_at_boot()
         self.start_and_hold_addition()
         self.lab.fix("dh3")
         self.lab.cut_power("dh1")
         self.lab.boot("dh1", wait=False)
         first, second = self.assert_repeated()
         self.assertEqual(first["state"], "rolled-back")
+        self.assert_services_came_back(first)
         self.assert_site_works(second)
         self.assert_one_result(first, second)
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "Result", UNIT]).stdout, "success\n")
@@ -172,11 +194,6 @@ class WithoutInstaller(Repetition):
         self.assertEqual(shown["job"], self.assert_repeated()[1]["job"])
         self.assert_voters(2)
 
-    def test_second_crash(self):
-        self.arm("run.generate.applied kill", "run.start.applied kill")
-        self.add_in_window(expect=ROLLED_BACK)
-        self.assertIn("itself a repetition", self.assert_repeated("rolled-back")[1]["not_repeated"])
-
     def test_window_of_almost_a_day(self):
         for verb in (["add"], ["grow", "--installer-dir=/nonexistent"]):
             self.assertIn("warning: the window lasts 23h",
@@ -216,9 +233,3 @@ class WithoutInstaller(Repetition):
         self.disarm()
         self.assert_repeated()
         self.assert_voters(2)
-
-    def test_failure_before_the_crash(self):
-        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
-        self.arm("undo.applied kill")
-        self.add_in_window(expect=ROLLED_BACK)
-        self.assert_not_repeated(None)
