@@ -12,7 +12,7 @@ import unittest
 
 from dhlab import extras, paths, provision, releases, run
 from fixtures import repositories
-from fixtures.first_page import BLOCKS, FIRST_PAGE, first_commands
+from fixtures.first_page import FIRST_PAGE, first_commands
 from fixtures.setup import DROPIN, IDENTITY, KEYS, SetupCase
 from support import FOUND, REFUSED, SUCCEEDED, USAGE, address
 
