@@ -246,8 +246,9 @@ class Refuse(LabCase):
     def test_no_inodes(self):
         """A file system that has a few more inodes is accepted."""
         self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=8g,nr_inodes=8,mode=755", "data", "/var/lib/etcd"])
-        self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "umount /var/lib/etcd; systemctl stop dhetcdd"])
-        self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
+        self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", f"umount /var/lib/etcd; {STOP_DAEMON}"])
+        self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
+        self.before = states(self.lab)  # The mount hides any data that an earlier test has moved aside.
         self.refused(address(3), says=[f"{address(3)}: the file system of /var/lib/etcd has run out of inodes", "df -i"])
 
         self.lab.exec("dh3", ["mount", "-o", "remount,nr_inodes=100", "/var/lib/etcd"])
