@@ -48,11 +48,13 @@ class Audit(LabCase):
         record = self.job(job)
         self.assertEqual(record, {**self.added, "own_end": own_end, "rollbacks": record["rollbacks"],
                                   "problem": record["problem"]})
-        self.assertIn("--force", record["problem"]["next"][0]["command"])
+        remove, force = (hint["command"] for hint in record["problem"]["next"] if hint.get("command"))
+        self.assertEqual(remove, f"dhetcd remove {address(2)}")
 
         self.lab.exec("dh1", ["systemctl", "restart", "dhetcdd"])
-        self.assertTrue(operator.obey("dh1", f"dhetcd rollback {job}"))
-        self.assertEqual([answer.code for answer in operator.answers], [REFUSED, SUCCEEDED])
+        self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, REFUSED)
+        self.assertTrue(operator.obey("dh1", force))
+        self.assertEqual([answer.code for answer in operator.answers], [SUCCEEDED])
         record = self.job(job)
         self.assertEqual([(r["requested_by"]["user"], r["force"], r["state"]) for r in record["rollbacks"]],
                          [("alice", False, "refused"), ("root", False, "refused"), ("root", True, "rolled-back")])
