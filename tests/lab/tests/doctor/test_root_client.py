@@ -2,7 +2,10 @@
 """A site whose installer leaves the etcd root client on only one member."""
 
 import json
+import re
+import shlex
 
+from fixtures.manual import ROOT_CLIENT_LOST, blocks
 from fixtures.site import SiteCase
 from support import REFUSED, SUCCEEDED, address
 
@@ -61,6 +64,8 @@ class OneRootClient(SiteCase):
         refused = json.loads(self.dhetcd("remove", "--yes", "--json=short", address(1), host="dh2").stdout)
         command, = (one["command"] for one in refused["next"] if one["command"].startswith("tar "))
         self.assertTrue(missing["command"].startswith(command))
+        page, heading = ROOT_CLIENT_LOST
+        self.assertEqual(shlex.split(re.sub(r"/[0-9a-f]{8}/", "/ID/", command)), shlex.split(blocks(page)[heading][0]))
 
         self.typed(command, "dh2")
         done = self.dhetcd("remove", "--yes", address(1), host="dh2")

@@ -10,7 +10,7 @@ from dhlab import provision, releases, run
 from dhlab.client import Client
 from dhlab.grpc import field
 from fixtures.manual import (COPY_INSTALLER, ONLY_ETCD, PREPARE_INSTALLATION_HOST, PREPARE_MEMBERS, REPLACING_IN_ONE,
-                             PagesCase)
+                             ROOT_CLIENT_LOST, PagesCase)
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, address
 
 PUBLIC_KEY = "/etc/dhetcd/ssh/id_ed25519.pub"
@@ -232,4 +232,4 @@ class Runbook(PagesCase):
         self.lab.etcdctl("dh1", "del", KEY)
         self.type("backup-and-restore", "Restoring a backup", JOB=self.newest_job()["job"][:4])
         self.assertIn("value 0", self.lab.etcdctl("dh1", "get", KEY).stdout)
-        self.assertEqual(self.untyped("runbook"), {REPLACING, REPLACING_IN_ONE, SAME_ADDRESS})
+        self.assertEqual(self.untyped("runbook"), {REPLACING, REPLACING_IN_ONE, ROOT_CLIENT_LOST, SAME_ADDRESS})
