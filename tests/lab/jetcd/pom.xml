@@ -11,6 +11,17 @@
     <maven.compiler.release>25</maven.compiler.release>
   </properties>
 
+  <!-- A later patch release of Vert.x than jetcd's own, because not every Maven mirror has that one. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>4.5.35</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.etcd</groupId>
