@@ -152,7 +152,8 @@ class ManyBackups(NightCase):
             store = host.path(STORE)
             for name in (f"{number:08x}" for number in range(999)):
                 (store / name).mkdir(0o700)
-                os.link(store / job / "etcd.snapshot", store / name / "etcd.snapshot")
+                for file in ("etcd.snapshot", "configuration.tar"):
+                    os.link(store / job / file, store / name / file)
                 (store / name / "description.json").write_text(
                     (store / job / "description.json").read_text().replace(job, name))
         times = []
