@@ -5,7 +5,7 @@ import contextlib
 import json
 
 from fixtures.kinds import KindCase
-from support import FAILPOINTS, address
+from support import FAILPOINTS, REMOVED_DROP_IN, address
 
 BUILD = {"keys": 100, "meson_options": ["-Dfailpoints=true"]}
 UNITS = "/run/systemd/system"
@@ -59,9 +59,13 @@ class StoppingCase(KindCase):
         self.assertNotEqual(self.systemctl(host, "start", "dh-etcd", check=False).returncode, 0)
         self.assertEqual(self.lab.exec(host, ["pgrep", "-x", "etcd"], check=False).stdout, "")
 
-    def assert_unblocked(self, host):
-        self.assertNotIn("dhetcd", self.systemctl(host, "show", "-p", "DropInPaths", "dh-etcd").stdout)
-        self.assertFalse(self.lab.host(host).path(BLOCK).parent.exists())
+    def assert_unblocked(self, host, removed=False):
+        """Only a removed member keeps a drop-in of dhetcd."""
+        expected = [REMOVED_DROP_IN] if removed else []
+        loaded = self.systemctl(host, "show", "--value", "-p", "DropInPaths", "dh-etcd").stdout.split()
+        self.assertEqual([path.rpartition("/")[2] for path in loaded if "dhetcd" in path], expected)
+        directory = self.lab.host(host).path(BLOCK).parent
+        self.assertEqual([path.name for path in directory.iterdir()] if directory.exists() else None, expected or None)
 
     def warnings(self, host, job):
         self.lab.exec(host, ["journalctl", "--sync"])
@@ -123,7 +127,7 @@ class EveryKind(StoppingCase):
             job = self.go_forward(hosts)
 
         for host in hosts:
-            self.assert_unblocked(host)
+            self.assert_unblocked(host, removed=host not in self.voters_after)
             if host in self.voters_after:
                 self.assert_site_runs([host])
                 continue
