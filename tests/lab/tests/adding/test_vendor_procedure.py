@@ -43,17 +43,19 @@ SHAPES = {
     "self_signed": {"tls": "self-signed", "client_links": "shared", "id_length": "8", "unit_exec": "env"},
     "self_signed_leaf": {"tls": "self-signed-leaf", "latest": "absolute", "root_client": "all",
                          "unit_exec": "script-exec"},
-    "one_cert": {"tls": "one-cert", "data_dir": "none"},
+    "one_cert": {"tls": "one-cert", "data_dir": "none", "script_owner": "admin"},
     "auto_tls": {"tls": "auto-tls", "writes": "elsewhere"},
     "no_key_ids": {"tls": "no-key-ids", "generator_state": "existing", "root_client": "none"},
     "wrapped_etcd": {"unit_type": "simple", "unit_exec": "script", "unit_restart": "always", "http_port": "separate"},
 }
 # No first cluster can be made with these, so they are set later, and the second only for the new node.
 LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2", ("writes", "elsewhere"): None}
-# The page cannot start etcd on root's directory, and dhetcd refuses a name that the clients do not expect.
-# Neither addition runs the installer, or touches Deephaven's processes.
+# The page cannot start etcd on root's directory, and dhetcd refuses a name that the clients do not expect, and
+# scripts of an untrusted user. Neither addition runs the installer, or touches Deephaven's processes.
+# The page's "sed -i" replaces the elaborate packager's link to config-N.yaml with a file.
 NOT_COMPARABLE = {("data_dir", "wrong-owner"), ("authority", "new"), ("installer", "stops"), ("installer", "upgrades"),
-                  ("installer_takes", "minutes"), ("monit", "unit")}
+                  ("installer_takes", "minutes"), ("monit", "unit"), ("installer_clients", "rewrites"),
+                  ("root_client", "first"), ("script_owner", "admin-untrusted"), ("packager", "elaborate")}
 
 LARGER_PACKAGE = r"""
 sed -i "s/^ACCOUNTS='/&audit /" $GENERATOR
@@ -63,6 +65,8 @@ instead $GENERATOR '^tar -czf' 'export LC_ALL=C.UTF-8
 tar --format=posix --group=équipe:0 -czf "$DH_CONFIG/$PACKAGE" -C "$work" dh-etcd
 head -c 512 /dev/zero >>"$DH_CONFIG/$PACKAGE"'
 """
+# dhetcd does not run the packager on the member. Each run of the generator gives the new client another password.
+ONLY_IN_LARGER_PACKAGE = (r"^page dh1 \w+ \S+/(audit|op_timeout_millis|truststore)\b", r"dh2 line \S+/audit/password:")
 
 TUNED_MEMBER = f"""
 sed -i 's/^snapshot-count:.*/snapshot-count: 5000/' {CONFIG}
@@ -107,8 +111,8 @@ class ByPage(LabCase):
         return {re.sub(r"/etc/etcd/dh/c\w+/", "/etc/etcd/dh/latest/", f"{host.name} {line}")
                 for host in self.lab.hosts for line in host.exec(["bash", "-c", INVENTORY]).stdout.splitlines()}
 
-    def compare(self, doctor=True):
-        """Returns what dhetcd made, and the names in its next steps."""
+    def compare(self, doctor=True, expected=()):
+        """Returns what dhetcd made, and the names in its next steps. `expected` are patterns of further differences."""
         self.add(address(2))
         job = self.newest_job()["job"]
         left = [name for task in json.loads(self.succeeds("show", "--json=short", job))["next_steps"]
@@ -126,7 +130,7 @@ class ByPage(LabCase):
 
         differences = sorted([f"ours {line}" for line in ours - theirs] + [f"page {line}" for line in theirs - ours])
         print(*differences, sep="\n")
-        explained = "|".join([*BY_DESIGN.values(), *map(re.escape, left)])
+        explained = "|".join([*BY_DESIGN.values(), *map(re.escape, left), *expected])
         self.assertEqual([line for line in differences if not re.search(explained, line)], [])
         return ours, left
 
@@ -146,10 +150,9 @@ class ByPage(LabCase):
         for name in ("wal-dir", "limits.conf"):
             self.assertRegex(plan, f"All members have .*{name}.* not copied")
 
-        ours, left = self.compare(doctor=False)
+        ours, left = self.compare(doctor=False, expected=ONLY_IN_LARGER_PACKAGE)
         self.assertIn(f"dh2 port {address(2)}:2381", ours)
-        self.assertEqual({name.rpartition("/")[2] for name in left},
-                         {"wal-dir", "limits.conf", "audit", "op_timeout_millis", "truststore"})
+        self.assertEqual({name.rpartition("/")[2] for name in left}, {"wal-dir", "limits.conf"})
 
     def with_switches(self, name):
         self.make_lab(SHAPES[name])
