@@ -233,6 +233,7 @@ class Drawn(OwnLabCase):
         seed = int(os.environ.get("DHETCD_SEED") or run.run([str(LAB.parent / "seed")]).stdout)
         draw = random.Random(seed)
         chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
+        chosen["script_owner"] = chosen["script_owner"].removesuffix("-untrusted")  # That owner is rightly refused.
         oddities = [name for name in ODDITIES if draw.random() < 0.5]
         print(f"seed {seed}: {chosen} {oddities}", flush=True)
         for_new_nodes = {name: chosen.pop(name) for name in self.NOT_FOR_THE_FIRST}
