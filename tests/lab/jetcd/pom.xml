@@ -11,9 +11,17 @@
     <maven.compiler.release>25</maven.compiler.release>
   </properties>
 
-  <!-- A later patch release of Vert.x than jetcd's own, because not every Maven mirror has that one. -->
   <dependencyManagement>
     <dependencies>
+      <!-- jetcd's dependencies would otherwise mix Netty 4.1 and 4.2, which fails at the first connection. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.21.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- A later patch release than jetcd's own, because not every Maven mirror has that one. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
