@@ -197,6 +197,10 @@ int followers_start(Followers *f) {
 }
 
 void followers_done(Followers *f) {
+        /* "systemctl soft-reboot" stops all units like any reboot, but keeps the files in /run. */
+        if (f->store && host_goes_down())
+                (void) (unlink_durable(MARKED_STAMP) < 0);
+
         sd_bus_slot_unref(f->slot);
         json_decref(f->starts);
 }

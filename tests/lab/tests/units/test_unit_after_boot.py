@@ -58,6 +58,18 @@ class UnitAfterBoot(Repetition):
         self.assertIn(f"Following job {second['options']['repeats']}", self.lab.journal("dh1", "-u", SCHEDULED))
         self.assertEqual(self.show(ADD, "ExecMainStartTimestampMonotonic"), "0")
 
+    def test_soft_reboot(self):
+        """It keeps /run and the boot ID."""
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
+        self.typed(f"dhetcd schedule --no-check {NODE} --on={clock(8)} --until={clock(7200)}")
+        self.wait("the script hangs", lambda: self.script_hangs("dh2"), 240)
+        self.lab.fix("dh2")
+        self.typed("systemctl start --no-block --job-mode=replace-irreversibly soft-reboot.target")
+
+        first, _ = self.assert_repeated()
+        self.assertEqual(self.result(SCHEDULED), "success")
+        self.assertIn(f"Following job {first['job']}", self.lab.journal("dh1", "-u", SCHEDULED))
+
     def test_failure_reaches_systemd(self):
         self.lab.write("dh1", "/etc/systemd/system/dhetcd-scheduled@.service.d/page.conf",
                        "[Unit]\nOnFailure=page.service\n")
