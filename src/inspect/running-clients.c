@@ -16,10 +16,26 @@ static void add_to_group(RestartGroup *group, const DeephavenProcess *process, c
         strv_append_once(&group->names, process->name);
 }
 
-static bool complete_group(RestartGroup *group, const DeephavenFacts *node) {
+/* A service without a process ID never shows its restart, so it is ignored. */
+static bool all_are_restarting(const DeephavenFacts *node, char *const *names) {
+        bool found = false;
+
+        FOREACH_ITEM (process, node, processes) {
+                if (process->other_type || !strv_contains(names, process->name))
+                        continue;
+                if (!process->starting || process->unchecked)
+                        return false;
+                found = true;
+        }
+        return found;
+}
+
+static bool complete_group(RestartGroup *group, const View *v, const DeephavenFacts *node) {
         if (!group->names)
                 return false;
 
+        /* A restart does not help while the client files lack the CA. */
+        group->pending = all_are_restarting(node, group->names) && !node_missed_ca(v, node);
         group->list = strv_join(group->names, ", ");
         group->command = restart_command(node, group->names);
         return true;
@@ -32,11 +48,11 @@ int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason 
                 if (restart_worst_reason(need.certain) == reason)
                         add_to_group(ret, process, &need);
         }
-        return complete_group(ret, node);
+        return complete_group(ret, v, node);
 }
 
 bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) {
-        bool has_process = false, all_pending = true;
+        bool has_process = false;
 
         FOREACH_ITEM (process, node, processes) {
                 RestartNeed need = process_needs_restart(v, node, process);
@@ -49,14 +65,11 @@ bool restart_group_before_renewal(const View *v, const DeephavenFacts *node, Res
                 if (process->other_type)
                         continue;
                 has_process = true;
-                all_pending = all_pending && process->starting && !process->unchecked;
                 ret->certain = ret->certain || (need.certain & RESTART_COMING_CA);
                 ret->doubtful = ret->doubtful || !(need.certain & RESTART_COMING_CA);
         }
 
-        /* A restart does not help while the client files lack the CA. */
-        ret->pending = has_process && all_pending && !node_missed_ca(v, node);
-        return has_process && complete_group(ret, node);
+        return has_process && complete_group(ret, v, node);
 }
 
 bool node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) {
@@ -70,7 +83,7 @@ bool node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool,
                 if (need.certain & RESTART_ADDITION)
                         add_to_group(&group, process, &need);
         }
-        if (!complete_group(&group, node))
+        if (!complete_group(&group, v, node))
                 return false;
 
         for (size_t i = 0; i < v->cluster.n_members && i < 64; i++)

@@ -12,7 +12,7 @@ typedef struct RestartGroup {
         char *command;
         bool doubtful;            /* Some of them only may need the restart. */
         bool certain;             /* Before a renewal: at least one of them is known to lack the CA. */
-        bool pending;             /* Before a renewal: monit is already restarting all of them. */
+        bool pending;             /* monit is already restarting all of them, and that will be enough. */
         uint64_t unknown_members; /* as in RestartNeed */
 } RestartGroup;
 

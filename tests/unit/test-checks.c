@@ -1654,6 +1654,7 @@ static void test_running_clients(void **state) {
 #define OLD_FILES                                                                                                      \
         { "further_node", "{'host':'10.0.0.9','answered':true,'clients_changed_usec':1,"                               \
                           "'processes':[{'name':'db_dis','status':'OK','running':true}]}" }
+#define RESTART_PENDING { "hosts.0.deephaven.processes.0.starting", "true" }
 #define RENEWED { "change", "8" }
 #define IDLE_NODE(ca, lacking) { "further_node", "{'host':'10.0.0.9','" ca "_ca':{'lacking':[" lacking "]}}" }
 /* clang-format on */
@@ -1664,6 +1665,14 @@ static void test_restart_needed(void **state) {
                 Change set[CHANGES_MAX];
         } rows[] = {
                 { "restart-needed", "warning", DH_MONIT " restart all", { RUNS(99, ""), RESTORED } },
+                { "restart-needed",
+                  "warning",
+                  "dhetcd doctor # when monit has finished",
+                  { RUNS(99, ""), RESTART_PENDING, RESTORED } },
+                { "restart-needed",
+                  "note",
+                  "dhetcd doctor # when monit has finished",
+                  { RUNS(99, ""), RESTART_PENDING, PAUSED } },
                 { "restart-needed", NULL, NULL, { RUNS(101000000, ""), RESTORED } },
                 { "restart-needed", NULL, NULL, { RUNS(0, ""), RESTORED } },
                 { "clients-behind", NULL, NULL, { RUNS(99, ""), ADDED, RESTORED } },

@@ -40,8 +40,12 @@ static void report_group(Examiner *e, const DeephavenFacts *node, RestartReason 
         const char *subject = restart_reason_id(reason);
         Finding *f;
 
-        f = finding_add(e, node->host, subject, "%s %s before %s", group->list,
-                        group->doubtful ? "may have started" : "started", restart_reason_text(reason));
+        f = finding_add(e, node->host, subject, "%s %s before %s%s", group->list,
+                        group->doubtful ? "may have started" : "started", restart_reason_text(reason),
+                        group->pending ? ". monit is already restarting these processes" : "");
+        if (group->pending)
+                return finding_check_command(f, "dhetcd doctor", "when monit has finished");
+
         finding_command(f, node->host, "%s", group->command,
                         reason == RESTART_COMING_CA ? advise_text("before you continue the renewal") : NULL);
 }
