@@ -123,15 +123,16 @@ static bool services_wait_for_installer(const Situation *s, const Tasks *change)
         return change->n > 0 && change->items[change->n - 1].command;
 }
 
+/* These steps are optional, so only their text has the command. */
 static void add_services_after_installer(const Situation *s, Tasks *tasks) {
         _cleanup_(tasks_done) Tasks services = {};
 
         steps_start_deephaven(s, &services);
         FOREACH_TASK (task, &services)
-                tasks_add_on(tasks, task->host, task->id,
-                             format("Only if you postpone the steps above, or services are still down after them: %s",
-                                    task->text),
-                             copy_or_null(task->command));
+                tasks_add(tasks, task->id,
+                          format("Only if you postpone the steps above: %s with \"%s\"%s%s", task->text,
+                                 task->command ?: DH_MONIT " summary", task->host ? " on " : "", task->host ?: ""),
+                          /* command= */ NULL);
 }
 
 /* Ending an outage comes first, unless the cause of the failure blocks that. A member that has failed to restart would

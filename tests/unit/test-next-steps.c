@@ -206,7 +206,7 @@ static const struct {
                  .edited = CNF(.missing = LIST("c"), .others = LIST("d"))),
             &(EtcdTrouble){ ETCD_DEGRADED, &(ProcessNote){ "c", .command = START_ETCD_COMMAND }, 1 },
             DOWN(STOPPED("a", "x")) },
-          "replace: dhetcd replace c d\n" INSTALL "start-services@a: start x\n" },
+          "replace: dhetcd replace c d\n" INSTALL "start-services\n" },
         { "a replacement with the installer has failed before it removed the dead member",
           { JOB(REPLACE(.all_roles = true), .state = JOB_ROLLED_BACK),
             SITE(.members = LIST("a", "b", "c"), .unfinished = "x", .options = REPLACING(.all_roles = true),

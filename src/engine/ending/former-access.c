@@ -126,8 +126,7 @@ static void leave_kept_keys(Work *w, char *const *members, Tasks *left) {
 
         words = strv_join(gone, " ");
         if (gone)
-                tasks_add(left, "revoke",
-                          xstrdup("Revoke the ssh keys of the hosts that have left, unless they will be added again"),
+                tasks_add(left, "revoke", xstrdup("Revoke the ssh keys of the hosts that have left"),
                           format("dhetcd setup --remove %s", words));
 }
 
@@ -154,8 +153,7 @@ static void leave_missing_keys(Work *w, char *const *members, Tasks *left) {
         words = strv_join(missing, " ");
         if (missing)
                 tasks_add(left, "setup",
-                          format("This host has no ssh key of %s from setup; a removal revokes it. To run jobs there",
-                                 words),
+                          format("This host has no ssh key of %s. Set one up, so that jobs can be run there", words),
                           format("dhetcd setup %s", words));
 }
 
