@@ -56,12 +56,12 @@ In JSON, each step has one of these IDs:
 	A new member has no key from *dhetcd setup*, or a former member still has its key, or had the only backup or
 	doctor timer.
 
-*copy-package*, *clients*
-	Another host lacks the new CA. The first step copies the configuration package there, and the second unpacks it.
-	The second fails if the host still has its old package.
+*copy-ca*, *clients*
+	Another host lacks the new CA. The first step copies the CA certificates there. The second installs them, and
+	fails if they have not been copied.
 
-	The package contains the private keys of all members and the passwords of all clients, including root. For a
-	host that must not have them, see "Renewing certificates" in _maintenance.md_.
+*client-certificates*
+	The members verify client certificates, and those of other hosts have to be replaced by hand.
 
 *check-clients*, *client-incomplete*, *client-unreachable*
 	The final check of the clients failed, or a server does not list or cannot reach every member.

@@ -9,7 +9,7 @@ deephaven = declare_dependency(
     'secrets.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
     'tls/client-dates.c', 'tls/client-trust.c', 'tls/losses.c',
-    'tls/member-tls.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
+    'tls/member-tls.c', 'tls/package-ca.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-approval.c', 'cnf/cnf-changes.c',
     'cnf/cnf-nodes.c', 'cnf/cnf-undo.c',
     'yaml/config-settings.c',

@@ -2,13 +2,16 @@
 
 #include "client-ca.h"
 
-#include "basic/digest.h"
 #include "basic/names.h"
 #include "deephaven/installer.h"
 #include "deephaven/package-check.h"
+#include "deephaven/tls/package-ca.h"
 #include "deephaven/tls/package-tls.h"
 #include "installation.h"
 #include "restart-need.h"
+
+/* Only root can create files in this directory. */
+#define COPIED_CA "/run/dh-etcd-cacert"
 
 /* ---- the question ---- */
 
@@ -103,20 +106,16 @@ void client_ca_prepare_request(const View *v, Pool **pool, DescribeDeephavenRequ
 
 void client_update_done(ClientUpdate *update) {
         free(update->copy);
-        free(update->unpack);
+        free(update->install);
 }
 
-static char *make_scp_command(const char *host) {
-        const char *word = shell_word(host, "HOST");
-
-        if (strchr(word, ':'))
-                return format("scp -p " DH_PACKAGE " 'root@[%s]:" DH_PACKAGE "'", word);
-        return format("scp -p " DH_PACKAGE " root@%s:" DH_PACKAGE, word);
+static char *make_root_upload(const char *host) {
+        return format("ssh root@%s 'cat >" COPIED_CA "'", shell_word(host, "HOST"));
 }
 
 /* Root often cannot log in to a node, but the installer's user has to, with sudo. Returns NULL if this host has no
  * installer that knows the node. */
-static char *make_installer_copy_command(const char *host) {
+static char *make_installer_upload(const char *host) {
         _cleanup_free_ char *dir = find_installer_dir();
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(installer_done) Installer i = {};
@@ -136,60 +135,63 @@ static char *make_installer_copy_command(const char *host) {
                 route = node->spellings[0];
         user = installer_user_setting(&i, "DH_SSH_USER") ?: i.user;
         if (i.uid == 0 && streq(user, "root"))
-                return make_scp_command(route);
+                return make_root_upload(route);
 
-        return format("sudo -u %s ssh %s@%s \"sudo sh -c 'umask 077; cat >" DH_PACKAGE "'\" <" DH_PACKAGE,
-                      SHELL_USER(i.user, "USER"), SHELL_USER(user, "USER"), shell_word(route, "HOST"));
+        return format("sudo -u %s ssh %s@%s \"sudo sh -c 'cat >" COPIED_CA "'\"", SHELL_USER(i.user, "USER"),
+                      SHELL_USER(user, "USER"), shell_word(route, "HOST"));
 }
 
-static char *make_copy_command(const char *host, bool from_here) {
-        char *command = from_here ? make_installer_copy_command(host) : NULL;
+static char *make_copy_command(const PackageCa *ca, const char *host, bool from_here) {
+        _cleanup_free_ char *upload = from_here ? make_installer_upload(host) : NULL;
 
-        return command ?: make_scp_command(host);
+        if (!upload)
+                upload = make_root_upload(host);
+        return format("tar -xOf " DH_PACKAGE " %s | %s", shell_word(ca->entry, "CACERT"), upload);
 }
 
-/* The host already has an older package at the same path, which the packager would unpack without an error. */
-static char *make_unpack_command(const char *digest) {
-        return format("cd " DH_SYSCONFIG_DIR " && echo '%s %s' | sha256sum --check && " DH_CONFIG_PACKAGER
-                      " etcd unpackage-client",
-                      shell_word(digest, "SHA256"), basename(DH_PACKAGE));
+/* The checksum rejects a copy that is missing, incomplete or left from an earlier renewal. "sed -i" replaces each file
+ * atomically and keeps its owner and mode. Unlike cp, it does not write through a link, which may lead to a member's
+ * certificate or to the CA bundle of the system. */
+static char *make_install_command(const PackageCa *ca) {
+        return format("echo '%s " COPIED_CA "' | sha256sum --check && sed -i -n '1r " COPIED_CA "' " DH_CLIENT_DIR
+                      "/*/%s",
+                      shell_word(ca->digest, "SHA256"), is_cacert_name(ca->name) ? ca->name : "cacert");
 }
 
 ClientUpdate client_update_from_here(const char *host) {
-        char digest[DIGEST_HEX_SIZE];
-        int r;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PackageCa *ca = package_ca_find(DH_PACKAGE, &pool) ?: &(PackageCa){};
 
-        r = digest_file(DH_PACKAGE, digest);
-        return (ClientUpdate){ NULL, make_copy_command(host, /* from_here= */ true),
-                               make_unpack_command(r < 0 ? NULL : digest) };
+        return (ClientUpdate){ NULL, make_copy_command(ca, host, /* from_here= */ true), make_install_command(ca) };
 }
 
 ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
         const ViewHost *source = NULL;
+        const PackageCa *ca;
 
         FOREACH_VIEW_HOST (h, v) {
-                if (!h->facts.package_digest || !view_member_at(v, h->address) || node_missed_ca(v, &h->deephaven))
+                if (!h->deephaven.package_ca || !view_member_at(v, h->address) || node_missed_ca(v, &h->deephaven))
                         continue;
                 if (!source || h->this_host)
                         source = h;
         }
 
-        /* The view at the end of a job has no digests. A job keeps the package of its own host up to date. */
+        /* A job keeps the package of its own host up to date. */
         if (!source)
                 return client_update_from_here(node->host);
-        return (ClientUpdate){ source->address, make_copy_command(node->host, source->this_host),
-                               make_unpack_command(source->facts.package_digest) };
+
+        ca = source->deephaven.package_ca;
+        return (ClientUpdate){ source->address, make_copy_command(ca, node->host, source->this_host),
+                               make_install_command(ca) };
 }
 
 void client_update_add_tasks(const ClientUpdate *update, const char *host, const char *why, Tasks *tasks) {
-        tasks_add_on(
-                tasks, update->source, "copy-package",
-                format("%s. The configuration package contains " PACKAGE_SECRETS
-                       ". If that host is allowed to hold them, copy it there with this command or in any other way",
-                       why),
-                xstrdup(update->copy));
-        tasks_add_on(tasks, host, "clients", format("Unpack the new client files on %s", host ?: "each of those hosts"),
-                     xstrdup(update->unpack));
+        tasks_add_on(tasks, update->source, "copy-ca",
+                     format("%s. Copy the CA certificates there, with this command or in any other way", why),
+                     xstrdup(update->copy));
+        tasks_add_on(tasks, host, "clients",
+                     format("Replace the cacert of each client directory on %s", host ?: "each of those hosts"),
+                     xstrdup(update->install));
 }
 
 char *client_ca_describe_lacking(const DeephavenFacts *node, const ClusterChange *change) {

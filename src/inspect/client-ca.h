@@ -7,18 +7,16 @@
 #include "guidance/tasks.h"
 #include "view.h"
 
-/* Every message that suggests copying the package names these. */
-#define PACKAGE_SECRETS "the members' private keys and the root client's password"
-
 /* Fills in the certificates that the clients have to trust: those that the members use, and those of a first phase.
  * The request stays empty unless View.changes has a renewal. Its members are allocated in the pool. */
 void client_ca_prepare_request(const View *v, Pool **pool, DescribeDeephavenRequest *ret);
 
-/* The two commands that update the client files of a host from the package of a member. */
+/* The two commands that give a host the CA certificates from the package of a member. The rest of the package is not
+ * copied, because the installer decides which credentials a host gets. */
 typedef struct ClientUpdate {
         const char *source; /* the member, on which `copy` runs; NULL for this host */
         char *copy;
-        char *unpack; /* runs on the host, and fails unless the package has been copied */
+        char *install; /* runs on the host, and changes nothing unless the certificates have been copied */
 } ClientUpdate;
 
 void client_update_done(ClientUpdate *update);

@@ -31,6 +31,11 @@ DEFINE_RECORD(CaCheck, ca_check,
         FIELD(lacking),
         FIELD(unpackaged));
 
+DEFINE_RECORD(PackageCa, package_ca,
+        FIELD(entry),
+        FIELD(name),
+        FIELD(digest));
+
 DEFINE_RECORD(DeephavenFacts, deephaven_facts,
         FIELD(version),
         FIELD(admin),
@@ -45,6 +50,7 @@ DEFINE_RECORD(DeephavenFacts, deephaven_facts,
         FIELD(shutdown_usec, .empty = EMPTY_OMIT),
         FIELD_RECORD(serving_ca, ca_check),
         FIELD_RECORD(coming_ca, ca_check),
+        FIELD_RECORD(package_ca, package_ca),
         FIELD(host),
         FIELD(clock_offset, .empty = EMPTY_OMIT),
         FIELD(silent, .empty = EMPTY_OMIT),

@@ -31,10 +31,18 @@ DECLARE_RECORD_PART(DeephavenProcess, deephaven_process);
 
 /* The client directories of a host whose cacert does not verify a set of the members' certificates. */
 typedef struct CaCheck {
-        char *const *lacking;    /* Unpacking the configuration package updates these. */
-        char *const *unpackaged; /* These work now, but the package may not update them. They may be unused. */
+        char *const *lacking;    /* These are in the configuration package, so Deephaven may use them. */
+        char *const *unpackaged; /* These work now, but may be unused. */
 } CaCheck;
 DECLARE_RECORD_PART(CaCheck, ca_check);
+
+/* A client's cacert in the configuration package of a host. */
+typedef struct PackageCa {
+        const char *entry;  /* the regular file with its content, as tar names it */
+        const char *name;   /* its file name in a client directory */
+        const char *digest; /* the SHA-256 of its content */
+} PackageCa;
+DECLARE_RECORD_PART(PackageCa, package_ca);
 
 typedef struct DeephavenFacts {
         Pool *pool;
@@ -52,6 +60,7 @@ typedef struct DeephavenFacts {
         uint64_t shutdown_usec; /* when the host is scheduled to shut down or reboot; 0 if no such time is known */
         /* For the certificates that the request has named; NULL if it has named none, or no cacert could be read. */
         const CaCheck *serving_ca, *coming_ca;
+        const PackageCa *package_ca; /* only along with one of those */
 
         /* The caller adds these. */
         const char *host;

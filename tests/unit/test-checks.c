@@ -2032,20 +2032,23 @@ static void test_missing_ca_has_both_commands(void **state) {
                 const json_t *finding, *next;
 
                 apply(facts, rows[i].set);
-                fixture_set(facts, "hosts.1.facts.package_digest", "'0123abcd'");
+                fixture_set(facts, "hosts.1.deephaven",
+                            "{'host':'10.0.0.2','serving_ca':{},'coming_ca':{},"
+                            "'package_ca':{'entry':'dh-etcd/ca.crt','name':'cacert.pem','digest':'0123abcd'}}");
                 findings = examine(facts);
                 finding = find(findings, "client-ca-missing");
                 next = json_object_get(finding, "next");
 
                 assert_string_equal(json_get_string(finding, "severity"), rows[i].severity);
-                assert_string_equal(
-                        json_get_string(finding, "evidence"),
-                        "the client files of acl-ro lack the new CA. The package with the new files contains "
-                        "the members' private keys and the root client's password");
+                assert_string_equal(json_get_string(finding, "evidence"), "the client files of acl-ro lack the new CA");
+                assert_string_equal(json_get_string(json_array_get(next, 0), "host"), "10.0.0.2");
                 assert_string_equal(json_get_string(json_array_get(next, 0), "command"),
-                                    "scp -p " DH_PACKAGE " root@10.0.0.9:" DH_PACKAGE);
+                                    "tar -xOf " DH_PACKAGE " dh-etcd/ca.crt | ssh root@10.0.0.9 "
+                                    "'cat >/run/dh-etcd-cacert'");
                 assert_string_equal(json_get_string(json_array_get(next, 1), "host"), "10.0.0.9");
-                assert_non_null(strstr(json_get_string(json_array_get(next, 1), "command"), "| sha256sum --check && "));
+                assert_string_equal(json_get_string(json_array_get(next, 1), "command"),
+                                    "echo '0123abcd /run/dh-etcd-cacert' | sha256sum --check && "
+                                    "sed -i -n '1r /run/dh-etcd-cacert' " DH_CLIENT_DIR "/*/cacert.pem");
         }
 }
 

@@ -17,6 +17,7 @@
 #include "basic/string-util.h"
 #include "deephaven/clients/membership.h"
 #include "deephaven/package.h"
+#include "deephaven/tls/package-ca.h"
 
 #define MTIME 1700000000
 #define CLUSTER "etcd-1=https://10.128.1.149:2380,etcd-2=https://10.128.1.150:2380"
@@ -552,6 +553,34 @@ static void test_merge_cacert_that_links_to_a_cert_file(void **state) {
         assert_int_equal(package_merge(package, clients, &members, NULL), 0);
 }
 
+static void test_ca_for_other_hosts(void **state) {
+        _cleanup_free_ char *with_key =
+                format("%s-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", ca_old);
+        const Item items[] = {
+                { .path = "dh-etcd/client/a/password", .data = "secret" },
+                { .path = "dh-etcd/client/a/cacert", .data = with_key },
+                { .path = "dh-etcd/client/b/cacert", .data = "no certificate" },
+                { .path = "dh-etcd/client/c/cacert", .type = AE_IFLNK, .link = "missing" },
+                { .path = "dh-etcd/client/d/cacert.pem", .type = AE_IFLNK, .link = "../../ca.crt" },
+                { .path = "./dh-etcd/ca.crt", .data = ca_new },
+        };
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        const PackageCa *ca;
+
+        assert_null(package_ca_find(package, &pool));
+        pack(items, ELEMENTSOF(items) - 2);
+        assert_null(package_ca_find(package, &pool));
+
+        pack(items, ELEMENTSOF(items));
+        ca = package_ca_find(package, &pool);
+        digest_bytes(ca_new, strlen(ca_new), digest);
+        assert_non_null(ca);
+        assert_string_equal(ca->entry, "./dh-etcd/ca.crt");
+        assert_string_equal(ca->name, "cacert.pem");
+        assert_string_equal(ca->digest, digest);
+}
+
 /* The same merge of the same package gives the same bytes on whatever host, at whatever time. */
 static void test_merge_is_reproducible(void **state) {
         static const Item items[] = { { .path = "dh-etcd/client/root/password", .data = "generated" } };
@@ -636,10 +665,19 @@ static void test_merge_refuses(void **state) {
 
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                test(test_inspect),       test(test_inspect_little), test(test_hostile),
-                test(test_too_many),      test(test_damaged),        test(test_no_tar),
-                test(test_bomb),          test(test_merge),          test(test_merge_is_reproducible),
-                test(test_merge_refuses), test(test_templates),      test(test_merge_cacert_that_links_to_a_cert_file),
+                test(test_inspect),
+                test(test_inspect_little),
+                test(test_hostile),
+                test(test_too_many),
+                test(test_damaged),
+                test(test_no_tar),
+                test(test_bomb),
+                test(test_merge),
+                test(test_merge_is_reproducible),
+                test(test_merge_refuses),
+                test(test_templates),
+                test(test_merge_cacert_that_links_to_a_cert_file),
+                test(test_ca_for_other_hosts),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

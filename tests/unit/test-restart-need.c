@@ -295,12 +295,10 @@ static char *describe_report(const View *v, bool changed_members) {
         "restart: Restart the Deephaven processes on " host ": db_dis started before " why RESTART_ALL
 
 #define UPDATE(files)                                                                                                  \
-        "copy-package: On " OUTSIDE ", " files                                                                         \
-        " lack the new CA. The configuration package contains the members' private keys and the root client's "        \
-        "password. If that host is allowed to hold them, copy it there with this command or "                          \
-        "in any other way [scp -p " DH_PACKAGE " root@" OUTSIDE ":" DH_PACKAGE "]\n"                                   \
-        "clients: Unpack the new client files on " OUTSIDE " [cd " DH_SYSCONFIG_DIR " && echo 'SHA256 "                \
-        "dh_etcd_config.tgz' | sha256sum --check && " DH_CONFIG_PACKAGER " etcd unpackage-client]"
+        "copy-ca: On " OUTSIDE ", " files " lack the new CA. Copy the CA certificates there, with this command or in " \
+        "any other way [tar -xOf " DH_PACKAGE " CACERT | ssh root@" OUTSIDE " 'cat >/run/dh-etcd-cacert']\n"           \
+        "clients: Replace the cacert of each client directory on " OUTSIDE " [echo 'SHA256 /run/dh-etcd-cacert' | "    \
+        "sha256sum --check && sed -i -n '1r /run/dh-etcd-cacert' " DH_CLIENT_DIR "/*/cacert]"
 
 static void test_summary(void **state) {
         /* clang-format off */

@@ -33,8 +33,7 @@ static size_t count_verified(const Certificates *trust, char *const *chains) {
         return n;
 }
 
-/* Returns whether unpacking the package is certain to update the directory. The packager may withhold the root
- * client. */
+/* Returns whether the directory is one that the packager installs on every host. It may withhold the root client. */
 static bool is_packaged(const DescribeDeephavenRequest *request, const char *name) {
         if (streq(name, "root"))
                 return false;

@@ -13,6 +13,7 @@
 #include "deephaven/installer.h"
 #include "deephaven/monit-output.h"
 #include "deephaven/tls/client-trust.h"
+#include "deephaven/tls/package-ca.h"
 #include "disk/installer-run.h"
 #include "host/monit.h"
 #include "systemd/scheduled-shutdown.h"
@@ -154,6 +155,9 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
         }
 
         client_trust_check(DH_CLIENT_DIR, &c->request.describe_deephaven, &facts);
+        if (facts.serving_ca || facts.coming_ca)
+                facts.package_ca = package_ca_find(DH_PACKAGE, &facts.pool);
+
         facts.runs_installer = installer_is_running();
         facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();

@@ -21,10 +21,9 @@ static void report_missing_ca(Examiner *e, RestartReason reason) {
 
                 files = client_ca_describe_lacking(node, missed);
                 update = client_update_find(e->view, node);
-                f = finding_add(e, node->host, NULL,
-                                "%s lack the new CA. The package with the new files contains " PACKAGE_SECRETS, files);
+                f = finding_add(e, node->host, NULL, "%s lack the new CA", files);
                 finding_command(f, update.source, "%s", update.copy,
-                                advise_on(node->host, "Then run", "%s", update.unpack));
+                                advise_on(node->host, "Then run", "%s", update.install));
         }
 }
 

@@ -21,21 +21,37 @@ char *outside_hosts(const Work *w) {
         return r == 0 ? strv_join(names, ", ") : xstrdup(UNKNOWN_HOSTS);
 }
 
-static void add_client_task(const char *host, const char *need, Tasks *left) {
+static void add_ca_task(const char *host, bool cut_off, Tasks *left) {
         _cleanup_(client_update_done) ClientUpdate update = client_update_from_here(host);
-        _cleanup_free_ char *why = format("The clients on %s %s", host ?: UNKNOWN_HOSTS, need);
+        _cleanup_free_ char *why = format("The clients on %s %s the new CA", host ?: UNKNOWN_HOSTS,
+                                          cut_off ? "cannot connect until they have" : "need");
 
         client_update_add_tasks(&update, host, why, left);
 }
 
-static void add_client_tasks(const Work *w, const char *need, Tasks *left) {
+static void add_ca_tasks(const Work *w, bool cut_off, Tasks *left) {
         _cleanup_strv_ char **hosts = NULL;
 
         if (list_nodes_outside_job(w, &hosts) < 0)
-                return add_client_task(/* host= */ NULL, need, left);
+                return add_ca_task(/* host= */ NULL, cut_off, left);
 
         STRV_FOREACH (host, hosts)
-                add_client_task(*host, need, left);
+                add_ca_task(*host, cut_off, left);
+}
+
+/* The task has no command, because dhetcd does not know which keys a host is allowed to have. */
+static void add_certificate_task(const Work *w, Tasks *left) {
+        _cleanup_free_ char *hosts = outside_hosts(w);
+
+        if (!hosts)
+                return;
+
+        tasks_add(left, "client-certificates",
+                  format("The clients on %s need new certificates when their old ones expire. Replace "
+                         "cert and key in each client directory there with those from the directory of the same name "
+                         "in " DH_PACKAGE,
+                         hosts),
+                  NULL);
 }
 
 static bool members_verify_clients(const Work *w) {
@@ -56,10 +72,10 @@ void renewal_list_tasks(Work *w, Tasks *left) {
         bool learns = new_ca && (pauses || !w->request->options.resumes || NOTES(w, renew_notes).relearns);
         bool certificates = members_verify_clients(w);
 
-        if (learns || (certificates && !w->request->options.resumes))
-                add_client_tasks(
-                        w, learns && !pauses ? "cannot connect until they have the new files" : "need the new files",
-                        left);
+        if (learns)
+                add_ca_tasks(w, /* cut_off= */ !pauses, left);
+        if (certificates && !w->request->options.resumes)
+                add_certificate_task(w, left);
 
         restarts_add_tasks(w, left);
         if (certificates && !pauses)

@@ -36,10 +36,8 @@ static Advice *advise_update(const View *v, const DeephavenFacts *node) {
 
         update = client_update_find(v, node);
         return advice_join(
-                advise_on(update.source,
-                          PURPOSE("The new package contains " PACKAGE_SECRETS ". If %s may hold them, run", node->host),
-                          "%s", update.copy),
-                advise_on(node->host, "To unpack it, run", "%s", update.unpack));
+                advise_on(update.source, PURPOSE("To copy the CA to %s, run", node->host), "%s", update.copy),
+                advise_on(node->host, "To install it, run", "%s", update.install));
 }
 
 static Advice *advise_restart(const View *v, const DeephavenFacts *node, const RestartGroup *group) {
@@ -90,7 +88,7 @@ static int refuse_cut_off(const Work *w, const View *v, Error **reterr) {
                     advise_option(w->request, NULL, "force", "To cut them off, and restart them afterwards"));
 }
 
-/* A directory that the package does not update may be unused, so it is no reason to refuse the job. */
+/* A directory that is not in the package may be unused, so it is no reason to refuse the job. */
 static void warn_of_unpackaged_clients(Work *w, const DeephavenFacts *node) {
         _cleanup_free_ char *names = NULL;
 

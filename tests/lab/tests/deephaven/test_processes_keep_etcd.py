@@ -39,7 +39,7 @@ class Renewals(ProcessesCase):
         job = self.change("renew", "--yes")
         self.assertEqual(self.lost, set())
         self.assertEqual(list(dict.fromkeys(task["id"] for task in job["next_steps"])),
-                         ["copy-package", "clients", "restart", "renew"])
+                         ["copy-ca", "clients", "restart", "renew"])
         self.assertEqual(self.named_by_doctor("note"), reachable)
         self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
         prompt = self.prompt("dhetcd renew --continue --force")
@@ -80,7 +80,9 @@ class Renewals(ProcessesCase):
         for number in 2, 3:
             self.assertRegex(refusal, f"[Oo]n {address(number)}, the client files of .* lack the new CA")
 
+        unused = self.lab.read("dh3", f"{etcd}/client/unused/cacert")
         self.update_client_files(job, "dh2", "dh3", "dh4")
+        self.lab.write("dh3", f"{etcd}/client/unused/cacert", unused)
         self.restart_as_advised(job)
         self.assertIn("the client files of unused lack the new CA", self.said("renew", "--yes", "--continue"))
         self.assertEqual(self.cut_off(), self.clients_on("dh4"))

@@ -116,7 +116,7 @@ class Maintenance(StepsCase):
         self.assertEqual([one for one, pid in self.pids_of_clients().items() if before[one] == pid], [])
 
         job = self.ends("renew", "--yes", "--first-phase")
-        self.assertEqual((self.ids(job)[0], self.ids(job)[-1]), ("copy-package", "renew"))
+        self.assertEqual((self.ids(job)[0], self.ids(job)[-1]), ("copy-ca", "renew"))
         self.assertEqual([entry["command"] for entry in job["next"]], ["dhetcd renew --continue"])
         self.follow(job, voters=3)
 

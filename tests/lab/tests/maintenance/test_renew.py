@@ -129,25 +129,38 @@ class RenewThree(Renewing, LabCase):
         self.lab.exec("dh4", ["tee", PACKAGE], input=self.lab.host("dh1").path(PACKAGE).read_bytes(), text=False)
         self.lab.exec("dh4", ["env", "-C", SYSCONFIG, PACKAGER, "etcd", "unpackage-client"])
 
+    def files_on_outside_host(self):
+        """Lists the owners and modes of all files, and the content of all but the clients' cacert."""
+        script = (f"find -L {SYSCONFIG} -printf '%p %u %g %m\\n' | sort; "
+                  f"find {SYSCONFIG} /etc/shared.crt -type f ! -name cacert | sort | xargs sha256sum")
+        return self.lab.exec("dh4", ["sh", "-ec", script]).stdout
+
     def test_5_clients_outside(self):
+        """dh4 gets the CA, but no credential, and nothing is written through a link."""
         self.lab.wait_healthy(3)
         self.lab.write("dh1", CNF, cluster_cnf(self.lab.hosts, True).replace("4_ROLE_ETCD=true", "4_ROLE_ETCD=false"))
         self.unpack_on_outside_host()
+        self.lab.exec("dh4", ["rm", "-rf", PACKAGE, f"{CLIENTS}/root"])
+        self.lab.exec("dh4", ["sh", "-ec", f"cp -p {CLIENTS}/schema/cacert /etc/shared.crt; "
+                              f"ln -sf /etc/shared.crt {CLIENTS}/schema/cacert"])
+        others = self.files_on_outside_host()
         self.assertIn("no first phase of a renewal was done", self.renew("--continue", expect=REFUSED)[0])
         self.assertIn("the job ends after its first phase", self.dhetcd("plan", "renew").stdout)
 
         before = self.own_certificates()
         with self.lab.writer() as writer:
             job = self.renew()[1]
-            self.assertEqual([t["id"] for t in job["next_steps"]], ["copy-package", "clients", "restart", "renew"])
+            self.assertEqual([t["id"] for t in job["next_steps"]], ["copy-ca", "clients", "restart", "renew"])
             self.assertEqual(self.own_certificates(), before)
             self.lab.check_clients()
             self.assertIn("dhetcd renew --continue", self.renew(expect=REFUSED)[0])
 
-            copy, unpack = (step["command"] for step in job["next_steps"][:2])
-            self.assertIn("FAILED", self.lab.exec("dh4", ["sh", "-c", unpack], check=False).stdout)
+            copy, install = (step["command"] for step in job["next_steps"][:2])
+            self.assertIn("FAILED", self.lab.exec("dh4", ["sh", "-c", install], check=False).stdout)
             self.lab.exec("dh1", ["sh", "-c", copy])
-            self.lab.exec("dh4", ["sh", "-c", unpack])
+            self.lab.exec("dh4", ["sh", "-c", install])
+            self.assertEqual(self.files_on_outside_host(), others)
+            self.assertNotIn("PRIVATE KEY", self.lab.exec("dh4", ["cat", "/run/dh-etcd-cacert"]).stdout)
             self.lab.check_clients()
             _, job = self.renew("--continue")
         writer.check(expect_writes=20)
@@ -169,9 +182,10 @@ class RenewThree(Renewing, LabCase):
             before = self.own_certificates()
             said, job = self.renew()
         writer.check(expect_writes=20)
-        self.assertRegex(said, "The clients on .* cannot connect until they have the new files")
+        self.assertRegex(said, "The clients on .* cannot connect until they have the new CA")
         self.assertEqual(len(job["restarts"]), 3)
-        self.unpack_on_outside_host()
+        for host, step in zip(("dh1", "dh4"), job["next_steps"]):
+            self.lab.exec(host, ["sh", "-ec", step["command"]])
         self.assert_renewed(before)
 
 
@@ -190,6 +204,21 @@ class RenewShapes(Renewing, OwnLabCase):
 
     def test_one_member_with_client_certificates(self):
         self.assertEqual([r["outage"] for r in self.check(1, client_auth="cert")["restarts"]], [True])
+
+    def test_outside_host_with_old_client_certificates(self):
+        """The client files have the names of older releases, and the package has links instead of cacert files."""
+        self.up(2, 1, client_auth="cert", client_files="old", client_links="shared")
+        self.lab.write("dh1", CNF, cluster_cnf(self.lab.hosts, True).replace("2_ROLE_ETCD=true", "2_ROLE_ETCD=false"))
+        self.sh("dh2", f"mkdir -p {SYSCONFIG}")
+        self.lab.exec("dh2", ["tee", PACKAGE], input=self.lab.host("dh1").path(PACKAGE).read_bytes(), text=False)
+        self.sh("dh2", f"cd {SYSCONFIG} && {PACKAGER} etcd unpackage-client")
+
+        steps = {step["id"]: step for step in self.renew()[1]["next_steps"]}
+        self.assertIsNone(steps["client-certificates"]["command"])
+        self.sh("dh1", steps["copy-ca"]["command"])
+        self.sh("dh2", steps["clients"]["command"])
+        self.renew("--continue")
+        self.lab.check_clients("dh1", "dh2")
 
     def test_old_client_files_with_links(self):
         self.check(2, client_auth="cert", client_files="old", client_links="shared", tls="two-cas")
