@@ -9,6 +9,8 @@ import os
 import re
 
 from fixtures.client_servers import CLIENTS, END_OF_RUN
+from fixtures.interruptions import InterruptionCase, Repetition
+from fixtures.schedules import clock
 from fixtures.site import TAKE_SUDO, SiteCase
 from fixtures.upgrade import failing
 from support import LAB, LabCase, address
@@ -36,13 +38,13 @@ class SurfaceCase(LabCase):
 
     def setUp(self):
         super().setUp()
-        self.seen, self.said = set(), {}
+        self.seen, self.texts = set(), {}
 
     def see(self, what, shape, *argv):
         """Notes the exit code of a command as that of `what`, and its JSON as the fields of `shape`."""
         done = self.dhetcd(*argv, "--json=short")
         self.seen.add(f"exit {done.returncode} {what}")
-        self.said[what] = done.stderr
+        self.texts[what] = done.stderr
         answer = json.loads(done.stdout) if shape and done.stdout else None
         self.seen.update(f"json {line}" for line in fields(answer, shape) if shape)
         return answer
@@ -55,7 +57,7 @@ class SurfaceCase(LabCase):
             typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
             path.write_text("".join(f"{line}\n" for line in (heading, *sorted({*promised, *self.seen - typed}))))
         self.assertTrue(promised)
-        self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
+        self.assertEqual([line for line in promised if line not in self.seen], [], self.texts)
 
 
 class PublicSurface(SurfaceCase):
@@ -148,7 +150,7 @@ class OptionalFields(SurfaceCase):
     def run_job(self, *argv: str) -> dict:
         done = self.dhetcd(*argv, "--json=short")
         job = json.loads(self.dhetcd("show", "--json=short", json.loads(done.stdout)["job"]).stdout)
-        self.said[job["job"]] = job["text"]
+        self.texts[job["job"]] = job["text"]
         for name in job.keys() & self.OPTIONAL:
             self.seen.update(f"json {line}" for line in fields(job[name], f"show.{name}"))
         return job
@@ -217,7 +219,7 @@ class DamageFields(SurfaceCase, SiteCase):
         self.lab.write("dh1", "/etc/damage", script)
         self.dhetcd("grow", INSTALLER, node, timeout=600)
         job = self.shown()
-        self.said[job["job"]] = job["text"]
+        self.texts[job["job"]] = job["text"]
         for name in ("tolerance", "client_servers"):
             self.seen.update(f"json {line}" for line in fields(job.get(name), f"show.{name}"))
 
@@ -247,8 +249,29 @@ class OutageFields(SurfaceCase, SiteCase):
         self.insert("half_done", f"on_node {address(4)} 'systemctl stop ssh'; on_node {address(4)} true")
         self.dhetcd("grow", INSTALLER, address(2), address(3), timeout=600)
         job = self.shown()
-        self.said[job["job"]] = job["text"]
+        self.texts[job["job"]] = job["text"]
         self.seen.update(f"json {line}" for line in fields(job.get("installer_outages"), "show.installer_outages"))
         for name in ("extent", "downtime"):
             self.seen.update(f"json {line}" for line in fields(job["deephaven"].get(name), f"show.deephaven.{name}"))
         self.assert_is_kept("json-outage")
+
+
+class RepetitionFields(SurfaceCase, Repetition, InterruptionCase):
+    """The fields that appear only if a job was interrupted and repeated."""
+
+    NAMES = ("downtime_usec", "downtimes", "interrupted_job", "repeated_by", "repetition_state", "requesting_units")
+
+    def start(self) -> str:
+        self.said("schedule", "--no-check", INSTALLER, "--on", clock(12), "--until", clock(7200), *self.nodes)
+        self.wait("the scheduled job starts", lambda: self.job_files("dh1"))
+        return self.newest_job()["job"]
+
+    def test_are_kept(self):
+        interrupted = self.start_and_hold_installer()
+        self.lab.fix("dh1")
+        self.kill_worker(interrupted)
+        for job in self.assert_repeated():
+            self.texts[job["job"]] = job["text"]
+            for name in job.keys() & self.NAMES:
+                self.seen.update(f"json {line}" for line in fields(job[name], f"show.{name}"))
+        self.assert_is_kept("json-repetition")
