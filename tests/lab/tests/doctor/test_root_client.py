@@ -70,3 +70,19 @@ class OneRootClient(SiteCase):
         self.typed(command, "dh2")
         done = self.dhetcd("remove", "--yes", address(1), host="dh2")
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+
+    def test_rescue_and_restore_without_the_holder(self):
+        self.grow()
+        self.typed("systemctl start dhetcd-backup.service")
+        self.lab.cut_power("dh1")
+        self.lab.cut_power("dh3")
+
+        refused = json.loads(self.dhetcd("rescue", "--json=short", host="dh2").stdout)
+        command, = (one["command"] for one in refused["next"] if one["command"].startswith("tar "))
+        self.typed(command, "dh2")
+
+        backup, = re.findall(r"/([0-9a-f]{8})/", command)
+        for job in (["rescue", "--yes-i-lose-quorum"], ["restore", "--yes", backup]):
+            done = self.dhetcd(*job, host="dh2", timeout=600)
+            self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.lab.check_clients("dh2")
