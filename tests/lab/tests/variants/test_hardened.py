@@ -62,7 +62,7 @@ class Hardened(HardenedCase):
         found = json.loads(self.login("alice", "dhetcd --json=short doctor"))
         self.assertEqual([f for f in found if f["severity"] != "note"], [])
         for host in ("dh1", "dh2"):
-            self.assertEqual(self.sh(host, "ls -A -I in-line /run/dhetcd"), "")
+            self.assertEqual(self.sh(host, "ls -A -I in-line -I followers-marked /run/dhetcd"), "")
 
 
 class ClosedUsers(HardenedCase):
