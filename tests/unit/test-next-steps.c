@@ -378,6 +378,19 @@ static void test_unfinished_installation_has_a_command(void **state) {
         }
 }
 
+static void test_optional_start_has_its_command_in_the_text(void **state) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+
+        find((Situation){ JOB(ORDER("install"), .state = JOB_SUCCEEDED),
+                          SITE(.members = LIST("a", "b", "c"), .silent = LIST("c"), .unfinished = "x",
+                               .awaits_nodes = true, .edited = CNF(.missing = LIST("c"), .others = LIST("d"))),
+                          NULL, DOWN(STOPPED("a", "x")) },
+             &steps);
+        assert_int_equal(steps.next.n, 3);
+        assert_string_equal(steps.next.items[2].text, "Only if you postpone the steps above: Start the services that "
+                                                      "are down with \"start x\" on a");
+}
+
 static void test_finish_of_a_replacement(void **state) {
         _cleanup_(next_steps_done) NextSteps steps = {};
 
@@ -453,6 +466,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_steps),
                 cmocka_unit_test(test_unfinished_installation_has_a_command),
+                cmocka_unit_test(test_optional_start_has_its_command_in_the_text),
                 cmocka_unit_test(test_finish_of_a_replacement),
                 cmocka_unit_test(test_hints_stay_in_one_step),
                 cmocka_unit_test(test_hints_of_a_scheduled_job_run_no_installer),
