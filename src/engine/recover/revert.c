@@ -215,11 +215,14 @@ static int try_release(Work *w, void *userdata, Error **reterr) {
 
 static int insist_on_release(Work *w, const TxnLimits *limits, Error **reterr) {
         const Poll poll = { now_boot() + limits->recover_usec, limits->pause_usec, .reports = true };
-        int result;
+        int result, r;
 
         work_no_cancel(w);
-        if (work_poll(w, &poll, try_release, &result, reterr) > 0)
+        r = work_poll(w, &poll, try_release, &result, reterr);
+        if (r > 0)
                 return 0;
+        if (r == -ESHUTDOWN)
+                return fail(reterr, r, "this host is shutting down; the hosts are unlocked after the next boot");
         return fail_prefix(reterr, result, "nothing was rolled back, but a host is still locked");
 }
 

@@ -275,6 +275,23 @@ class RevertFaults(LabCase):
         self.lab.exec("dh1", ["rm", CONF])
         self.assert_unchanged(before, list_before)
 
+    def test_4_shutdown_while_a_host_is_still_locked(self):
+        """The job is not stuck: the next boot unlocks the hosts."""
+        job = self.take_back_until("revert.probe.done")
+        self.lab.cut_power("dh2")
+        self.lab.exec("dh1", ["systemctl", "start", "--no-block", "--job-mode=replace-irreversibly", "poweroff.target"],
+                      check=False)
+        self.disarm()
+        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
+        self.lab.boot("dh2", wait=False)
+        self.lab.boot("dh1")
+        self.lab.wait_healthy(2)
+
+        self.wait("the job has ended", lambda: self.job(job)["state"] == "succeeded", 120)
+        self.assertNotIn("is stuck", self.lab.exec("dh1", ["journalctl", "-o", "cat", f"DHETCD_JOB={job}"]).stdout)
+        self.assert_nothing_left()
+        self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, SUCCEEDED)
+
 
 class RevertAfterAdditionByHand(LabCase):
     seconds = 45
