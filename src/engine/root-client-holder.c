@@ -69,7 +69,7 @@ int root_client_refuse(Work *w, const HostFacts *own, Error **reterr) {
                             advise_text("Start the job on a host that has this directory, such as %s", holder.address));
 
         r = examine_address(w, "this host", /* local= */ true, &examined);
-        if (r < 0 || (!examined.root_client_backup && examined.package_digest))
+        if (r < 0 || (!examined.root_client_backup && examined.has_package))
                 return fail(reterr, -ENOENT, NO_ROOT_CLIENT,
                             advise("No reachable member has it either. For the command that restores it, run",
                                    "dhetcd doctor"));

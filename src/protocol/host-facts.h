@@ -148,7 +148,7 @@ typedef struct HostFacts {
         bool scripts_write_elsewhere;  /* WritePaths= is set */
         const char *deephaven_version; /* the name of the folder to which /usr/illumon/latest leads */
         const char *cluster_id;        /* to which the link "latest" leads */
-        const char *package_digest;
+        bool has_package;
 
         bool has_config;          /* config.yaml can be read */
         const char *config_error; /* else why not; NULL: it is not there */

@@ -6,7 +6,7 @@
 
 #define CLUSTER_ID 0xc1U
 #define HOST_FACTS                                                                                                     \
-        "{'version':'" DHETCD_VERSION "','cluster_id':'c12345678','package_digest':'x','has_config':true,"             \
+        "{'version':'" DHETCD_VERSION "','cluster_id':'c12345678','has_package':true,'has_config':true,"               \
         "'addresses':['10.0.0.%1$d'],'state_free_bytes':9000000000,'data_parent_free_bytes':9000000000,"               \
         "'config':{'name':'etcd-%1$d','initial_cluster':'" LIST "','initial_cluster_state':'new',"                     \
         "'initial_cluster_token':'c12345678','initial_advertise_peer_urls':'https://10.0.0.%1$d:2380',"                \

@@ -4,9 +4,9 @@
  * broken, and says so in its facts instead of failing. */
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "basic/config.h"
-#include "basic/digest.h"
 #include "basic/firewall.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -78,12 +78,6 @@ static const char *cluster_id(Pool **pool) {
         return pool_text(pool, slash ? slash + 1 : link);
 }
 
-static const char *package_digest(Pool **pool) {
-        char hex[DIGEST_HEX_SIZE];
-
-        return digest_file(DH_PACKAGE, hex) < 0 ? NULL : pool_strdup(pool, hex);
-}
-
 static void add_lock(HostFacts *facts) {
         _cleanup_(host_lock_done) HostLock lock = {};
 
@@ -150,7 +144,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         unit_proxy_add_facts(c->bus, &unit, ret);
         next_boot_add_facts(c->bus, ret);
         ret->firewall = find_firewall(c->bus);
-        ret->package_digest = package_digest(&ret->pool);
+        ret->has_package = access(DH_PACKAGE, R_OK) == 0;
         listeners_add_facts(ret);
         add_lock(ret);
         add_backup_directory(ret);

@@ -27,7 +27,7 @@ static void report_damaged(Examiner *e, const ViewHost *h) {
         Finding *f;
 
         f = finding_add(e, h->address, NULL, "%s/%s does not exist", DH_ROOT_CLIENT_DIR, h->facts.root_client_lacks[0]);
-        if (h->facts.package_digest)
+        if (h->facts.has_package)
                 finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
         else if (holder && !h->facts.root_client_backup)
@@ -44,7 +44,7 @@ static void report_lost(Examiner *e, const ViewHost *h) {
         f = finding_add(e, h->address, NULL, "%s does not exist, and no reachable member has it", DH_ROOT_CLIENT_DIR);
         if (h->facts.root_client_backup)
                 finding_command(f, h->address, "%s", extract, advise_text("takes it from the newest backup"));
-        else if (h->facts.package_digest)
+        else if (h->facts.has_package)
                 finding_command(f, h->address, "tar -xzpf %s -C %s --strip-components=2 " PACKAGE_CLIENT_PREFIX "root",
                                 DH_PACKAGE, DH_CLIENT_DIR, advise_text("takes it from the configuration package"));
         else
