@@ -10,7 +10,6 @@ import re
 
 from fixtures.client_servers import CLIENTS, END_OF_RUN
 from fixtures.interruptions import InterruptionCase, Repetition
-from fixtures.schedules import clock
 from fixtures.site import TAKE_SUDO, SiteCase
 from fixtures.upgrade import failing
 from support import LAB, LabCase, address
@@ -261,10 +260,7 @@ class RepetitionFields(SurfaceCase, Repetition, InterruptionCase):
 
     NAMES = ("downtime_usec", "downtimes", "interrupted_job", "repeated_by", "repetition_state", "requesting_units")
 
-    def start(self) -> str:
-        self.said("schedule", "--no-check", INSTALLER, "--on", clock(12), "--until", clock(7200), *self.nodes)
-        self.wait("the scheduled job starts", lambda: self.job_files("dh1"))
-        return self.newest_job()["job"]
+    start = InterruptionCase.start_by_schedule
 
     def test_are_kept(self):
         interrupted = self.start_and_hold_installer()

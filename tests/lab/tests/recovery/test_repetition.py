@@ -20,10 +20,7 @@ class WithInstaller(Repetition, InterruptionCase):
     seconds = 240
     lab_options = {**InterruptionCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
-    def start(self) -> str:
-        self.said("schedule", "--no-check", "--reason=CHG-42", AT, "--on", clock(12), "--until", clock(7200), *NEW)
-        self.wait("the scheduled job starts", lambda: self.job_files("dh1"))
-        return self.newest_job()["job"]
+    start = InterruptionCase.start_by_schedule
 
     def interrupt_installer(self) -> None:
         self.start_and_hold_installer()
