@@ -130,8 +130,8 @@ static void add_services_after_installer(const Situation *s, Tasks *tasks) {
         steps_start_deephaven(s, &services);
         FOREACH_TASK (task, &services)
                 tasks_add(tasks, task->id,
-                          format("Only if you postpone the steps above: %s with \"%s\"%s%s", task->text,
-                                 task->command ?: DH_MONIT " summary", task->host ? " on " : "", task->host ?: ""),
+                          format("Only if you postpone the steps above: %s with \"%s\"%s%s", task->text, task->command,
+                                 task->host ? " on " : "", task->host ?: ""),
                           /* command= */ NULL);
 }
 
