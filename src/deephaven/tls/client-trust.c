@@ -33,7 +33,8 @@ static size_t count_verified(const Certificates *trust, char *const *chains) {
         return n;
 }
 
-/* Returns whether the directory is one that the packager installs on every host. It may withhold the root client. */
+/* Returns whether the package has the directory, so that Deephaven may use it. Its processes do not use the root
+ * client. */
 static bool is_packaged(const DescribeDeephavenRequest *request, const char *name) {
         if (streq(name, "root"))
                 return false;

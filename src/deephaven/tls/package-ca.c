@@ -8,7 +8,7 @@
 static bool has_only_public_data(const PackageEntry *file) {
         _cleanup_certificates_ Certificates list = {};
 
-        if (file->size > PEM_SIZE_MAX || strlen(file->data) != file->size || strstr(file->data, "PRIVATE KEY"))
+        if (!package_entry_is_text(file) || strstr(file->data, "PRIVATE KEY"))
                 return false;
         return certificates_parse(file->data, &list, NULL) >= 0 && list.n > 0;
 }
@@ -39,7 +39,7 @@ const PackageCa *package_ca_find(const char *package, Pool **pool) {
                         continue;
 
                 file = package_entry_follow(p, e);
-                if (file && has_only_public_data(file))
+                if (has_only_public_data(file))
                         return describe(e, file, pool);
         }
         return NULL;

@@ -70,7 +70,7 @@ PackageEntry *package_entry_follow(const PackageArchive *p, const PackageEntry *
         return NULL;
 }
 
-static bool is_text(const PackageEntry *e) {
+bool package_entry_is_text(const PackageEntry *e) {
         return e && package_entry_is_file(e) && e->size <= PEM_SIZE_MAX && strlen(e->data) == e->size;
 }
 
@@ -98,7 +98,7 @@ static PackageEntry *locate(const PackageArchive *p, const PackageEntry *config,
                 nearest = near;
         }
         file = package_entry_follow(p, best);
-        return is_text(file) ? file : NULL;
+        return package_entry_is_text(file) ? file : NULL;
 }
 
 static int read_chain(const PackageEntry *e, Certificates *ret, Error **reterr) {
@@ -175,7 +175,7 @@ static bool has_key_beside(const PackageArchive *p, const PackageEntry *certific
 
         for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++)
                 if (strncmp(e->path, certificate->path, stem) == 0 && (e->path[stem] == '.' || e->path[stem] == '\0') &&
-                    is_text(e) && strstr(e->data, "PRIVATE KEY"))
+                    package_entry_is_text(e) && strstr(e->data, "PRIVATE KEY"))
                         return true;
         return false;
 }
@@ -226,7 +226,7 @@ static bool assign_cacerts(const PackageArchive *p, const FileNames *names, Pack
                 if (!is_cacert_name(package_client_file(e)))
                         continue;
                 file = package_entry_follow(p, e);
-                if (!is_text(file))
+                if (!package_entry_is_text(file))
                         continue;
 
                 t->roles[(is_own_certificate(p, file, names) ? e : file) - p->entries] |= TRUST_SERVERS;
@@ -248,7 +248,7 @@ static int read_trust_files(const PackageArchive *p, unsigned missing, const Fil
                          roles;
                 int r;
 
-                if (guessed != 0 && (!is_text(e) || !trust_is_bundle(e->data)))
+                if (guessed != 0 && (!package_entry_is_text(e) || !trust_is_bundle(e->data)))
                         guessed = 0;
 
                 /* The packager may assemble a trust list from the members' own certificates, so these are read too. */

@@ -37,6 +37,8 @@ const PackageNode *package_tls_find(const PackageTls *t, const char *address);
 const char *package_client_file(const PackageEntry *e);
 /* Follows a symbolic link. Returns the regular file that the entry is or leads to, or NULL. */
 PackageEntry *package_entry_follow(const PackageArchive *p, const PackageEntry *e);
+/* Returns whether the entry, which may be NULL, is a regular file that can be read as PEM: short, and without NUL. */
+bool package_entry_is_text(const PackageEntry *e);
 
 static inline bool is_cacert_name(const char *name) {
         return streq(name, "cacert") || streq(name, "cacert.pem");
