@@ -47,10 +47,10 @@ static void add_certificate_task(const Work *w, Tasks *left) {
                 return;
 
         tasks_add(left, "client-certificates",
-                  format("The clients on %s need new certificates when their old ones expire. Replace "
-                         "cert and key in each client directory there with those from the directory of the same name "
-                         "in " DH_PACKAGE,
-                         hosts),
+                  format("The clients on %s cannot connect once their own certificates have expired%s. Before you "
+                         "restart them, replace cert and key in each client directory there with those from the "
+                         "directory of the same name in " DH_PACKAGE,
+                         hosts, renewal_is_expired(w) ? ", which may have happened already" : ""),
                   NULL);
 }
 
@@ -74,7 +74,7 @@ void renewal_list_tasks(Work *w, Tasks *left) {
 
         if (learns)
                 add_ca_tasks(w, /* cut_off= */ !pauses, left);
-        if (certificates && !w->request->options.resumes)
+        if (certificates && (!w->request->options.resumes || renewal_is_expired(w)))
                 add_certificate_task(w, left);
 
         restarts_add_tasks(w, left);
