@@ -58,7 +58,8 @@ In JSON, each step has one of these IDs:
 
 *copy-ca*, *clients*
 	Another host lacks the new CA. The first step copies the CA certificates there. The second installs them, and
-	fails if they have not been copied.
+	fails if they have not been copied. If dhetcd finds no package to copy them from, there is only *clients*, without
+	a command.
 
 *client-certificates*
 	The members verify client certificates, and those of other hosts have to be replaced by hand.

@@ -149,19 +149,23 @@ static char *make_copy_command(const PackageCa *ca, const char *host, bool from_
         return format("tar -xOf " DH_PACKAGE " %s | %s", shell_word(ca->entry, "CACERT"), upload);
 }
 
-/* The checksum rejects a copy that is missing, incomplete or left from an earlier renewal. "sed -i" replaces each file
- * atomically and keeps its owner and mode. Unlike cp, it does not write through a link, which may lead to a member's
- * certificate or to the CA bundle of the system. */
+/* The checksum rejects a copy that is missing, incomplete or left from an earlier renewal. The certificates are
+ * appended, so those of the site stay. "sed -i" replaces each file atomically and keeps its owner and mode. It does not
+ * write through a link, which may lead to a member's certificate or to the CA bundle of the system. */
 static char *make_install_command(const PackageCa *ca) {
-        return format("echo '%s " COPIED_CA "' | sha256sum --check && sed -i -n '1r " COPIED_CA "' " DH_CLIENT_DIR
-                      "/*/%s",
-                      shell_word(ca->digest, "SHA256"), is_cacert_name(ca->name) ? ca->name : "cacert");
+        const char *name = is_cacert_name(ca->name) ? ca->name : "cacert";
+
+        return format("echo '%s " COPIED_CA "' | sha256sum --check && cd " DH_CLIENT_DIR " && sed -i '$r " COPIED_CA
+                      "' ./*/%s && sync ./*/%s ./*/",
+                      shell_word(ca->digest, "SHA256"), name, name);
 }
 
 ClientUpdate client_update_from_here(const char *host) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        const PackageCa *ca = package_ca_find(DH_PACKAGE, &pool) ?: &(PackageCa){};
+        const PackageCa *ca = package_ca_find(DH_PACKAGE, &pool);
 
+        if (!ca)
+                return (ClientUpdate){};
         return (ClientUpdate){ NULL, make_copy_command(ca, host, /* from_here= */ true), make_install_command(ca) };
 }
 
@@ -176,9 +180,8 @@ ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
                         source = h;
         }
 
-        /* A job keeps the package of its own host up to date. */
         if (!source)
-                return client_update_from_here(node->host);
+                return (ClientUpdate){};
 
         ca = source->deephaven.package_ca;
         return (ClientUpdate){ source->address, make_copy_command(ca, node->host, source->this_host),
@@ -186,11 +189,14 @@ ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
 }
 
 void client_update_add_tasks(const ClientUpdate *update, const char *host, const char *why, Tasks *tasks) {
+        if (!update->copy)
+                return tasks_add_on(tasks, host, "clients", format("%s. " CLIENT_UPDATE_BY_HAND, why), NULL);
+
         tasks_add_on(tasks, update->source, "copy-ca",
                      format("%s. Copy the CA certificates there, with this command or in any other way", why),
                      xstrdup(update->copy));
         tasks_add_on(tasks, host, "clients",
-                     format("Replace the cacert of each client directory on %s", host ?: "each of those hosts"),
+                     format("Add them to the cacert of each client directory on %s", host ?: "each of those hosts"),
                      xstrdup(update->install));
 }
 

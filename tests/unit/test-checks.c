@@ -2047,9 +2047,23 @@ static void test_missing_ca_has_both_commands(void **state) {
                                     "'cat >/run/dh-etcd-cacert'");
                 assert_string_equal(json_get_string(json_array_get(next, 1), "host"), "10.0.0.9");
                 assert_string_equal(json_get_string(json_array_get(next, 1), "command"),
-                                    "echo '0123abcd /run/dh-etcd-cacert' | sha256sum --check && "
-                                    "sed -i -n '1r /run/dh-etcd-cacert' " DH_CLIENT_DIR "/*/cacert.pem");
+                                    "echo '0123abcd /run/dh-etcd-cacert' | sha256sum --check && cd " DH_CLIENT_DIR
+                                    " && sed -i '$r /run/dh-etcd-cacert' ./*/cacert.pem && sync ./*/cacert.pem ./*/");
         }
+}
+
+/* The package of a former member may have the old CA, and that of a member may have no usable cacert. */
+static void test_missing_ca_without_source(void **state) {
+        const Change set[CHANGES_MAX] = { IDLE_NODE("serving", "'acl-ro'"), RENEWED };
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+        _cleanup_free_ char *finding = NULL;
+
+        apply(facts, set);
+        findings = examine(facts);
+        finding = json_dumps(find(findings, "client-ca-missing"), 0);
+
+        assert_non_null(strstr(finding, "by hand, because no configuration package was found"));
+        assert_null(strstr(finding, "/run/dh-etcd-cacert"));
 }
 
 static void test_every_row(void **state) {
@@ -2314,6 +2328,7 @@ int main(void) {
                 cmocka_unit_test(test_cause_of_silent_cluster),
                 cmocka_unit_test(test_unidentified_endpoint_only_warns),
                 cmocka_unit_test(test_missing_ca_has_both_commands),
+                cmocka_unit_test(test_missing_ca_without_source),
                 cmocka_unit_test(test_every_row),
                 cmocka_unit_test(test_working_member_is_left_alone),
                 cmocka_unit_test(test_ended_job),

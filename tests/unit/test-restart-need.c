@@ -6,6 +6,7 @@
 
 #include "dhetcdd/account-deephaven.h"
 #include "services/restarts.h"
+#include "inspect/client-ca.h"
 #include "inspect/running-clients.h"
 #include "view-fixture.h"
 
@@ -294,11 +295,8 @@ static char *describe_report(const View *v, bool changed_members) {
 #define RESTART_ON(host, why)                                                                                          \
         "restart: Restart the Deephaven processes on " host ": db_dis started before " why RESTART_ALL
 
-#define UPDATE(files)                                                                                                  \
-        "copy-ca: On " OUTSIDE ", " files " lack the new CA. Copy the CA certificates there, with this command or in " \
-        "any other way [tar -xOf " DH_PACKAGE " CACERT | ssh root@" OUTSIDE " 'cat >/run/dh-etcd-cacert']\n"           \
-        "clients: Replace the cacert of each client directory on " OUTSIDE " [echo 'SHA256 /run/dh-etcd-cacert' | "    \
-        "sha256sum --check && sed -i -n '1r /run/dh-etcd-cacert' " DH_CLIENT_DIR "/*/cacert]"
+/* No member of these views has a package. */
+#define UPDATE(files) "clients: On " OUTSIDE ", " files " lack the new CA. " CLIENT_UPDATE_BY_HAND " []"
 
 static void test_summary(void **state) {
         /* clang-format off */

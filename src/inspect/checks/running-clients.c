@@ -22,8 +22,11 @@ static void report_missing_ca(Examiner *e, RestartReason reason) {
                 files = client_ca_describe_lacking(node, missed);
                 update = client_update_find(e->view, node);
                 f = finding_add(e, node->host, NULL, "%s lack the new CA", files);
-                finding_command(f, update.source, "%s", update.copy,
-                                advise_on(node->host, "Then run", "%s", update.install));
+                if (update.copy)
+                        finding_command(f, update.source, "%s", update.copy,
+                                        advise_on(node->host, "Then run", "%s", update.install));
+                else
+                        finding_check_command(f, "dhetcd doctor", CLIENT_UPDATE_BY_HAND);
         }
 }
 

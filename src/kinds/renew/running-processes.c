@@ -35,6 +35,9 @@ static Advice *advise_update(const View *v, const DeephavenFacts *node) {
                 return NULL;
 
         update = client_update_find(v, node);
+        if (!update.copy)
+                return advise_text(CLIENT_UPDATE_BY_HAND);
+
         return advice_join(
                 advise_on(update.source, PURPOSE("To copy the CA to %s, run", node->host), "%s", update.copy),
                 advise_on(node->host, "To install it, run", "%s", update.install));

@@ -136,13 +136,16 @@ class RenewThree(Renewing, LabCase):
         return self.lab.exec("dh4", ["sh", "-ec", script]).stdout
 
     def test_5_clients_outside(self):
-        """dh4 gets the CA, but no credential, and nothing is written through a link."""
+        """dh4 gets the CA, but no credential. It keeps a CA of its own, and nothing is written through a link."""
         self.lab.wait_healthy(3)
         self.lab.write("dh1", CNF, cluster_cnf(self.lab.hosts, True).replace("4_ROLE_ETCD=true", "4_ROLE_ETCD=false"))
         self.unpack_on_outside_host()
         self.lab.exec("dh4", ["rm", "-rf", PACKAGE, f"{CLIENTS}/root"])
         self.lab.exec("dh4", ["sh", "-ec", f"cp -p {CLIENTS}/schema/cacert /etc/shared.crt; "
                               f"ln -sf /etc/shared.crt {CLIENTS}/schema/cacert"])
+        site_ca = self.lab.exec("dh4", ["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-keyout",
+                                        "/dev/null", "-subj", "/CN=site"]).stdout
+        self.lab.exec("dh4", ["tee", "-a", f"{CLIENTS}/acl-ro/cacert"], input=site_ca.rstrip("\n"))
         others = self.files_on_outside_host()
         self.assertIn("no first phase of a renewal was done", self.renew("--continue", expect=REFUSED)[0])
         self.assertIn("the job ends after its first phase", self.dhetcd("plan", "renew").stdout)
@@ -160,6 +163,7 @@ class RenewThree(Renewing, LabCase):
             self.lab.exec("dh1", ["sh", "-c", copy])
             self.lab.exec("dh4", ["sh", "-c", install])
             self.assertEqual(self.files_on_outside_host(), others)
+            self.assertIn(site_ca, self.lab.exec("dh4", ["cat", f"{CLIENTS}/acl-ro/cacert"]).stdout)
             self.assertNotIn("PRIVATE KEY", self.lab.exec("dh4", ["cat", "/run/dh-etcd-cacert"]).stdout)
             self.lab.check_clients()
             _, job = self.renew("--continue")
@@ -205,19 +209,36 @@ class RenewShapes(Renewing, OwnLabCase):
     def test_one_member_with_client_certificates(self):
         self.assertEqual([r["outage"] for r in self.check(1, client_auth="cert")["restarts"]], [True])
 
-    def test_outside_host_with_old_client_certificates(self):
-        """The client files have the names of older releases, and the package has links instead of cacert files."""
-        self.up(2, 1, client_auth="cert", client_files="old", client_links="shared")
+    def up_with_outside_host(self, **chosen):
+        self.up(2, 1, client_auth="cert", **chosen)
         self.lab.write("dh1", CNF, cluster_cnf(self.lab.hosts, True).replace("2_ROLE_ETCD=true", "2_ROLE_ETCD=false"))
         self.sh("dh2", f"mkdir -p {SYSCONFIG}")
         self.lab.exec("dh2", ["tee", PACKAGE], input=self.lab.host("dh1").path(PACKAGE).read_bytes(), text=False)
         self.sh("dh2", f"cd {SYSCONFIG} && {PACKAGER} etcd unpackage-client")
 
+    def test_outside_host_with_old_client_certificates(self):
+        """The client files have the names of older releases, and the package has links instead of cacert files."""
+        self.up_with_outside_host(client_files="old", client_links="shared")
         steps = {step["id"]: step for step in self.renew()[1]["next_steps"]}
         self.assertIsNone(steps["client-certificates"]["command"])
         self.sh("dh1", steps["copy-ca"]["command"])
         self.sh("dh2", steps["clients"]["command"])
         self.renew("--continue")
+        self.lab.check_clients("dh1", "dh2")
+
+    def test_outside_host_with_expired_client_certificates(self):
+        self.up_with_outside_host()
+        ca = f"{SYSCONFIG}/ca/ca"
+        self.sh("dh1", f"systemctl stop dh-etcd; openssl x509 -in {ca}.crt -key {ca}.key -not_before 20200101000000Z "
+                       f"-not_after 20210101000000Z | tee {SSL}/ca.crt {CLIENTS}/*/cacert")
+
+        steps = {step["id"]: step for step in self.renew()[1]["next_steps"]}
+        self.assertRegex(steps["client-certificates"]["text"], "cannot connect .* may have happened already")
+        self.sh("dh1", steps["copy-ca"]["command"])
+        self.sh("dh2", steps["clients"]["command"])
+        for name in ("cert", "key"):
+            for path in self.lab.host("dh1").path(CLIENTS).glob(f"*/{name}"):
+                self.lab.exec("dh2", ["tee", f"{CLIENTS}/{path.parent.name}/{name}"], input=path.read_text())
         self.lab.check_clients("dh1", "dh2")
 
     def test_old_client_files_with_links(self):
