@@ -22,13 +22,17 @@ static void append_chain(char ***list, const Certificates *chain) {
                 strv_append_once(list, pem);
 }
 
+static bool took_part(const ViewHost *h, const ClusterChange *change) {
+        return streq(change->host, h->address) || strv_contains(change->hosts, h->address);
+}
+
 /* A former member may still have the package of an earlier first phase. */
 static bool took_part_in_first_phase(const View *v) {
         const ViewHost *own = view_this_host(v);
 
         FOREACH_ITEM (change, v, changes)
                 if (own && change->reason == RESTART_COMING_CA)
-                        return streq(change->host, own->address) || strv_contains(change->hosts, own->address);
+                        return took_part(own, change);
         return false;
 }
 
@@ -169,6 +173,15 @@ ClientUpdate client_update_from_here(const char *host) {
         return (ClientUpdate){ NULL, make_copy_command(ca, host, /* from_here= */ true), make_install_command(ca) };
 }
 
+/* A renewal replaces the package only on the members and on the host that runs it. */
+static bool own_package_has_ca(const View *v, const ClusterChange *renewal) {
+        const ViewHost *own = view_this_host(v);
+
+        if (!own || node_missed_ca(v, &own->deephaven))
+                return false;
+        return view_member_at(v, own->address) || (renewal && took_part(own, renewal));
+}
+
 ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
         const ViewHost *source = NULL;
         const PackageCa *ca;
@@ -180,6 +193,9 @@ ClientUpdate client_update_find(const View *v, const DeephavenFacts *node) {
                         source = h;
         }
 
+        /* For the summary of a job, the members are not asked about their packages. */
+        if (!source && own_package_has_ca(v, node_missed_ca(v, node)))
+                return client_update_from_here(node->host);
         if (!source)
                 return (ClientUpdate){};
 

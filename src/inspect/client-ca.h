@@ -29,7 +29,7 @@ void client_update_done(ClientUpdate *update);
 /* Returns the commands for this host's package. `host` is NULL if its name is unknown. */
 ClientUpdate client_update_from_here(const char *host);
 
-/* The same for a node of the view, from a member whose own client files have the CA. */
+/* The same for a node of the view, from a host whose package and client files have the CA. */
 ClientUpdate client_update_find(const View *v, const DeephavenFacts *node);
 
 /* Adds a task for each of the commands, or one task without a command. `why` is a sentence without a full stop. */
