@@ -27,8 +27,7 @@ static void add_differences(Work *w, Tasks *tasks) {
         if (missing)
                 tasks_add(tasks, "nodes-lack",
                           format("A new node lacks config.yaml settings or unit drop-ins that all existing members "
-                                 "have. Add "
-                                 "those that it needs: %s",
+                                 "have. Add those that it needs: %s",
                                  missing),
                           NULL);
         if (extra)

@@ -20,10 +20,6 @@
 #define PAUSE_NSEC 10000000
 #define EXISTS_TIMEOUT (5 * USEC_PER_SEC)
 
-/* ---- what the unit may write ---- */
-
-/* What the unit of a call may write. */
-
 /* ---- the unit ---- */
 
 static void pause_shortly(void) {

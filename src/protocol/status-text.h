@@ -16,7 +16,7 @@
 /* A message about one step of a job. */
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
 
-/* The result of a nightly backup job on a former member. */
+/* The results of a nightly backup job that has nothing to do on this host. */
 #define NIGHT_WITHOUT_ROOT_CLIENT "this host has no etcd root client, and leaves the backup to the members that have it"
 #define NIGHT_OF_FORMER_MEMBER "this host is no longer a member, so its timer makes no nightly backup"
 

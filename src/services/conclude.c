@@ -18,11 +18,6 @@
 #include "unasked.h"
 #include "watch.h"
 
-/* ---- servers that were not queried ---- */
-
-/* A job without the installer cannot query the Deephaven servers that have no dhetcd. While an installation is
- * unfinished, its summary still has to mention them, because the installer may have stopped their services. */
-
 /* ---- the conclusion ---- */
 
 typedef struct Conclusion {

@@ -17,10 +17,6 @@
 
 #define SYSTEMD_TIMEOUT (60 * USEC_PER_SEC)
 
-/* ---- open connections ---- */
-
-/* The ssh connections that another host has opened with its key. `from` has its addresses, separated by commas. */
-
 /* ---- one host's key ---- */
 
 /* What the removed lines have told about the host. */

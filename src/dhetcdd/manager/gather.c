@@ -16,10 +16,6 @@
 #define TOGETHER_USEC USEC_PER_SEC /* units whose starts are at most this far apart were started together */
 #define REQUEST_AGE_MAX (600 * USEC_PER_SEC)
 
-/* ---- the units that are starting ---- */
-
-/* Lists the instances of dhetcd-add@.service or dhetcd-scheduled@.service that are starting or have failed. */
-
 /* ---- the job ---- */
 
 static bool is_gathering(const Job *j) {

@@ -18,10 +18,6 @@
 #include "undo-job.h"
 #include "whether-to-recover.h"
 
-/* ---- on the former host of the job ---- */
-
-/* ---- on the host that takes over ---- */
-
 /* The answer can only refuse a takeover, so a host without a root client asks without verifying the member. */
 static bool former_member_answers(Work *w, const Host *h) {
         _cleanup_(etcd_client_freep) EtcdClient *unverified = NULL;

@@ -217,9 +217,6 @@ static int correct_data_owner(const Call *c, const DataPlace *data, Error **rete
         return 1;
 }
 
-/* At its first start, etcd fetches the member list from its peers, and exits if none of them answers. It has written
- * no WAL at that point, so another start joins the cluster in the usual way. */
-
 static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };

@@ -101,9 +101,6 @@ static int unpack_clients(const Call *c, const Stage *s, Error **reterr) {
         return 0;
 }
 
-/* A new node may have clients of the cluster already, and the packager overwrites their folders. Their endpoints and
- * cacert are the site's: they are put back, links as links, and edited at the end of the job like any other host's. */
-
 static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_(membership_done) Membership membership = {};

@@ -20,8 +20,7 @@
 #define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
 #define HINT_SANDBOX                                                                                                   \
         "Scripts run in a sandbox in which most files are read-only. If this one works in a root shell, add the "      \
-        "paths "                                                                                                       \
-        "that it writes as WritePaths= " IN_SETTINGS
+        "paths that it writes as WritePaths= " IN_SETTINGS
 #define LINES_MAX 50U
 
 char **script_read_last_lines(int fd) {

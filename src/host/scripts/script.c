@@ -80,9 +80,6 @@ static int run_masked(char *const *argv, const Config *config) {
         return dialog_run(argv, config->script_answers, &secrets);
 }
 
-/* A script has no business with etcd's data, and sees an empty file system in its place. But it may check that the
- * folders are there, and whose they are. So its unit gets empty folders like the host's. */
-
 static int complete_sandbox(Error **reterr) {
         int r;
 

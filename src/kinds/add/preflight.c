@@ -19,8 +19,6 @@
 #include "preflight-network.h"
 #include "shared-settings.h"
 
-/* ---- the examination ---- */
-
 /* An even number is allowed, and said plainly. */
 static int check_parity(Work *w, Error **reterr) {
         size_t final = work_members_after(w);

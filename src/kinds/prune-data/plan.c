@@ -21,12 +21,6 @@
 
 #define NOTHING_ASIDE "no host that answers has data that was set aside"
 
-/* ---- the backups of former members ---- */
-
-/* The backups on a former member. They contain the data, keys and passwords of the cluster. */
-
-/* ---- the plan ---- */
-
 typedef struct PruneNotes {
         char *const *paths;   /* of all hosts; each has the ID of its job in it */
         const char *former;   /* the address of the former member whose backups are deleted */
