@@ -237,8 +237,10 @@ class RenewShapes(Renewing, OwnLabCase):
         self.sh("dh1", steps["copy-ca"]["command"])
         self.sh("dh2", steps["clients"]["command"])
         for name in ("cert", "key"):
-            for path in self.lab.host("dh1").path(CLIENTS).glob(f"*/{name}"):
-                self.lab.exec("dh2", ["tee", f"{CLIENTS}/{path.parent.name}/{name}"], input=path.read_text())
+            for path in self.lab.host("dh2").path(CLIENTS).glob(f"*/{name}"):
+                entry = f"dh-etcd/client/{path.parent.name}/{name}"
+                renewed = self.lab.exec("dh1", ["tar", "-xOf", PACKAGE, entry]).stdout
+                self.lab.exec("dh2", ["tee", f"{CLIENTS}/{path.parent.name}/{name}"], input=renewed)
         self.lab.check_clients("dh1", "dh2")
 
     def test_old_client_files_with_links(self):
